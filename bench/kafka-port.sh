@@ -25,7 +25,7 @@ await_port() { # host:port, pid
   local waited
   for ((waited = 0; waited < READY_SECONDS * 20; waited++)); do
     if (exec 3<>"/dev/tcp/${1%:*}/${1#*:}") 2>/dev/null; then return; fi
-    kill -0 "$2" 2>/dev/null || die "the broker ended before its port was open"
+    kill -0 "$2" 2>/dev/null || { tail -n 20 "$WORK"/*.log >&2; die "the broker ended before its port was open"; }
     sleep 0.05
   done
   die "no port $1 in $READY_SECONDS s"
