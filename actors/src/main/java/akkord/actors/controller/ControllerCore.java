@@ -10,6 +10,7 @@ import akkord.protocol.controller.ControllerCommand.DeleteTopics;
 import akkord.protocol.controller.ControllerCommand.ElectLeaders;
 import akkord.protocol.controller.ControllerCommand.FindDeletedTopics;
 import akkord.protocol.controller.ControllerCommand.Question;
+import akkord.protocol.controller.ControllerCommand.RaiseFeatureLevel;
 import akkord.protocol.controller.ControllerCommand.RegisterNode;
 import akkord.protocol.controller.ControllerCommand.ReportNodeStatus;
 import akkord.protocol.controller.ControllerCommand.ReportReplicas;
@@ -34,6 +35,7 @@ public final class ControllerCore {
                 new Row<>(AlterConfigs.class, new AlterConfigsHandler(rules)),
                 new Row<>(RegisterNode.class, new RegisterNodeHandler(rules, replicaRules)),
                 new Row<>(UnregisterNode.class, new UnregisterNodeHandler()),
+                new Row<>(RaiseFeatureLevel.class, new RaiseFeatureLevelHandler()),
                 new Row<>(ReportNodeStatus.class, new ReportNodeStatusHandler(rules, replicaRules)),
                 new Row<>(AlterPartitions.class, new AlterPartitionsHandler(rules, replicaRules)),
                 new Row<>(ReportReplicas.class, new ReportReplicasHandler(rules, replicaRules)),

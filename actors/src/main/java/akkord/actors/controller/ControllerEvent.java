@@ -165,6 +165,21 @@ public sealed interface ControllerEvent extends ControllerPersisted {
         }
     }
 
+    record FeatureLevelRaised(int level) implements ControllerEvent {
+        @Override
+        public ControllerState applyTo(ControllerState state) {
+            ControllerState raised = state;
+            for (NodeImage node : state.nodes().values())
+                raised = raised.withNode(node.withFeatureLevels(level, node.featureLevelMax()), List.of());
+            return raised;
+        }
+
+        @Override
+        public ChangedParts changedParts() {
+            return ChangedParts.all();
+        }
+    }
+
     record NodeUnregistered(int node) implements ControllerEvent {
         @Override
         public ControllerState applyTo(ControllerState state) {

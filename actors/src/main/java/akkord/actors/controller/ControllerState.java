@@ -1,6 +1,7 @@
 package akkord.actors.controller;
 
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -64,6 +65,10 @@ public record ControllerState(
                 .filter(node -> node.status() == NodeStatus.UP)
                 .map(NodeImage::id)
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    public int featureLevel() {
+        return FeatureLevel.inUse(nodes.values());
     }
 
     int partitionCount() {

@@ -38,6 +38,9 @@ public final class DecisionEvents {
         } else if (event instanceof ControllerTookOver begun) {
             String node = Integer.toString(begun.node());
             events.tell("controller-moved", "the controller runs on node " + node, Map.of("node", node));
+        } else if (event instanceof ControllerEvent.FeatureLevelRaised raised) {
+            String level = Integer.toString(raised.level());
+            events.tell("cluster-upgraded", "the cluster is at feature level " + level, Map.of("level", level));
         } else if (event instanceof TopicsCreated created) {
             created.topics().forEach(this::topicCreated);
         } else if (event instanceof TopicsDeleted deleted) {

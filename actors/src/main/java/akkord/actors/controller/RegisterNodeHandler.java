@@ -5,6 +5,7 @@ import akkord.actors.controller.ControllerEvent.NodeRegistered;
 import akkord.protocol.controller.ControllerCommand.RegisterNode;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.Incarnation;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -26,6 +27,7 @@ final class RegisterNodeHandler implements CommandHandler<RegisterNode, StatusRe
     @Override
     public Decision<StatusReply<String>> decide(ControllerState state, RegisterNode command) {
         Optional<Refusal> refusal = otherCluster(state, command)
+                .or(() -> tooOld(state, command.node()))
                 .or(() -> late(state, command.node()))
                 .or(() -> sameIdElsewhere(state, command.node()));
         if (refusal.isPresent())
@@ -33,7 +35,10 @@ final class RegisterNodeHandler implements CommandHandler<RegisterNode, StatusRe
         NodeImage before = state.nodes().get(command.node().id());
         boolean sameProcess = isProcess(before, command.node().incarnation());
         long epoch = before != null && sameProcess ? before.epoch() : state.version() + 1;
-        NodeImage node = command.node().withStatus(NodeStatus.UP).withEpoch(epoch);
+        NodeImage node = command.node()
+                .withStatus(NodeStatus.UP)
+                .withEpoch(epoch)
+                .withFeatureLevels(state.featureLevel(), command.node().featureLevelMax());
         boolean changes = !node.equals(before);
         return new Decision<>(
                 changes ? new NodeRegistered(node, partitionChanges(state, node)) : null,
@@ -58,6 +63,13 @@ final class RegisterNodeHandler implements CommandHandler<RegisterNode, StatusRe
                 ErrorCode.INCONSISTENT_CLUSTER_ID,
                 "node " + command.node().id() + " has data of cluster " + expected + ", but this is cluster "
                         + state.clusterId() + ": give it an empty data folder or the right nodes to join"));
+    }
+
+    private static Optional<Refusal> tooOld(ControllerState state, NodeImage node) {
+        if (node.featureLevelMax() >= state.featureLevel()) return Optional.empty();
+        return Optional.of(new Refusal(
+                ErrorCode.UNSUPPORTED_VERSION,
+                FeatureLevel.tooOld(node.id(), node.featureLevelMax(), state.featureLevel())));
     }
 
     /** A dead process must not take the place of its successor, whose records would then count as lost. */

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ public final class Compactor implements AutoCloseable {
     private record Due(LogCompaction log, PartitionHandle handle, Cleanable cleanable) {}
 
     private final PartitionContext context;
+    private final BooleanSupplier allowed;
     private final DiskRate rate;
 
     // guarded by this
@@ -49,13 +51,15 @@ public final class Compactor implements AutoCloseable {
     private int threads;
     private boolean closed;
 
-    private Compactor(PartitionContext context) {
+    private Compactor(PartitionContext context, BooleanSupplier allowed) {
+        this.allowed = allowed;
         this.context = context;
         this.rate = DiskRate.of(() -> settings().decimal("log.cleaner.io.max.bytes.per.second"));
     }
 
-    public static Compactor start(PartitionContext context) {
-        Compactor compactor = new Compactor(context);
+    /** @param allowed asked before each pass */
+    public static Compactor start(PartitionContext context, BooleanSupplier allowed) {
+        Compactor compactor = new Compactor(context, allowed);
         if (context.brokerSettings().file().flag("log.cleaner.enable")) compactor.begin(0);
         return compactor;
     }
@@ -84,7 +88,7 @@ public final class Compactor implements AutoCloseable {
                 }
                 if (number == threads - 1 && number + 1 < wanted) begin(number + 1);
             }
-            if (number < wanted) due = look();
+            if (number < wanted && allowed.getAsBoolean()) due = look();
             if (due == null) rest();
             else compact(due);
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
-import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
@@ -44,13 +43,13 @@ class StoredImagesTest {
     }
 
     @Test
-    void transactionsMayBeginWhenEveryNodeKnowsThemAlsoThoseThatAreAway() {
-        NodeImage old = new NodeImage(1, "i", "h", 1, 2, 3, null, "0.1.0", NodeStatus.DOWN);
-        NodeImage other = new NodeImage(2, "i", "h", 1, 2, 3, null, "v", NodeStatus.UP).withTransactionVersion(2);
-        assertThat(image(old, other).transactionVersion()).isZero();
-        assertThat(image(old.withTransactionVersion(2), other).transactionVersion())
-                .isEqualTo(2);
-        assertThat(MetadataImage.EMPTY.transactionVersion()).isZero();
+    void nodesStoredBeforeThereWereFeatureLevelsAreAtTheLevelOfWhatTheyUsed() throws Exception {
+        NodeImage released = mapper.readValue("{\"id\":1}", NodeImage.class);
+        NodeImage second = mapper.readValue("{\"id\":2,\"transactionVersion\":2}", NodeImage.class);
+        NodeImage third = mapper.readValue("{\"id\":3,\"transactionVersion\":2}", NodeImage.class);
+        assertThat(image(released, second).featureLevel()).isEqualTo(1);
+        assertThat(image(second, third).featureLevel()).isEqualTo(2);
+        assertThat(MetadataImage.EMPTY.featureLevel()).isEqualTo(1);
     }
 
     private static MetadataImage image(NodeImage one, NodeImage other) {

@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -190,6 +191,7 @@ class EveryVersionTest {
             case ALTER_SHARE_GROUP_OFFSETS -> GroupSamples.alterShares(TOPIC);
             case DELETE_SHARE_GROUP_OFFSETS -> GroupSamples.deleteShares(TOPIC);
             case DELETE_GROUPS -> GroupSamples.delete();
+            case UPDATE_FEATURES -> new UpdateFeaturesRequestData();
             case UNREGISTER_BROKER -> new UnregisterBrokerRequestData().setBrokerId(77);
             default -> SampleRequests.of(of.key(), of.version(), TOPIC, topicId);
         };

@@ -94,7 +94,12 @@ class KafkaAdminTest {
         assertThat(features.finalizedFeaturesEpoch()).isPresent();
         assertThat(features.finalizedFeatures().keySet())
                 .containsExactlyInAnyOrder(
-                        "metadata.version", "group.version", "share.version", "streams.version", "transaction.version")
+                        "akkord.version",
+                        "metadata.version",
+                        "group.version",
+                        "share.version",
+                        "streams.version",
+                        "transaction.version")
                 .isEqualTo(features.supportedFeatures().keySet());
         assertThat(features.finalizedFeatures().get("group.version").maxVersionLevel())
                 .isEqualTo((short) 1);

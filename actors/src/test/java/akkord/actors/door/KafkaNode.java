@@ -124,9 +124,8 @@ final class KafkaNode implements AutoCloseable, ControllerAccess {
     }
 
     private void join() throws Exception {
-        NodeImage self = new NodeImage(
-                        ID, "first", "127.0.0.1", this.door.port(), 8080, 25520, null, "test", NodeStatus.UP)
-                .withTransactionVersion(2);
+        NodeImage self =
+                new NodeImage(ID, "first", "127.0.0.1", this.door.port(), 8080, 25520, null, "test", NodeStatus.UP);
         this.<StatusReply<String>>ask(replyTo -> new RegisterNode(self, null, replyTo))
                 .toCompletableFuture()
                 .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -199,8 +198,7 @@ final class KafkaNode implements AutoCloseable, ControllerAccess {
 
     /** Tells clients another port than the door's own: that of somebody in between. */
     void advertise(int port) throws Exception {
-        NodeImage moved = new NodeImage(ID, "second", "127.0.0.1", port, 8080, 25520, null, "test", NodeStatus.UP)
-                .withTransactionVersion(2);
+        NodeImage moved = new NodeImage(ID, "second", "127.0.0.1", port, 8080, 25520, null, "test", NodeStatus.UP);
         this.<StatusReply<String>>ask(replyTo -> new RegisterNode(moved, null, replyTo))
                 .toCompletableFuture()
                 .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);

@@ -62,7 +62,7 @@ class CompactorTest {
     @Test
     void theLatestOfEachKeyStaysWhileItsProducersGoOn() {
         Map<String, String> latest = new TreeMap<>();
-        try (Compactor compactor = Compactor.start(node.context)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
             assertThat(compactor).isNotNull();
             write(latest);
             awaitCompacted();
@@ -77,7 +77,7 @@ class CompactorTest {
     @Test
     void itGoesOnAfterTroubleThatNobodyExpected() {
         node.logs.onCompactedUnexpected = new IllegalStateException("planted");
-        try (Compactor compactor = Compactor.start(node.context)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
             assertThat(compactor).isNotNull();
             node.awaitThat(() -> assertThat(node.logs.compactionsFailed).hasPositiveValue());
             node.logs.onCompactedUnexpected = null;
@@ -115,7 +115,7 @@ class CompactorTest {
                         StandardOpenOption.WRITE)) {
             oldest.write(ByteBuffer.wrap(new byte[] {99}), 65);
         }
-        try (Compactor compactor = Compactor.start(node.context)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
             assertThat(compactor).isNotNull();
             node.awaitThat(
                     () -> assertThat(node.events.ofKind("compaction-stopped")).hasSize(1));

@@ -83,10 +83,8 @@ public final class AkkaSnapshotStore extends SnapshotStore {
     private CompletableFuture<Void> save(SnapshotMetadata metadata, byte[] bytes) {
         Operation.SaveSnapshot whole = operation(metadata, metadata.persistenceId(), bytes);
         if (bytes.length <= partBytes) return submit(whole);
-        if (whole.sizeBytes() > operationBytesMax) return saveInParts(metadata, bytes);
-        return journal.votersAreUpToDate()
-                .exceptionally(notRunning -> false)
-                .thenCompose(known -> known ? saveInParts(metadata, bytes) : submit(whole));
+        boolean inParts = journal.usesNewerForms() || whole.sizeBytes() > operationBytesMax;
+        return inParts ? saveInParts(metadata, bytes) : submit(whole);
     }
 
     /** The parts come first: what can be found is whole. */

@@ -28,7 +28,7 @@ final class Forgetting {
 
     private Map<String, Long> before = Map.of();
 
-    /** @param leading null while another node leads */
+    /** @param leading null while another node leads, or nothing may be forgotten yet */
     void lookEvery(
             Duration interval, Supplier<@Nullable Serving> leading, Scheduler scheduler, ExecutionContext dispatcher) {
         scheduler.scheduleWithFixedDelay(interval, interval, () -> look(leading.get()), dispatcher);
@@ -47,11 +47,7 @@ final class Forgetting {
                 due.add(new Operation.Forget(id, highest));
         });
         before = now;
-        if (!due.isEmpty())
-            journal.leader().votersKnow(Operation.FORGET).thenAccept(known -> {
-                if (known) forget(journal, due);
-                else LOG.info("{} ids are not forgotten: not all voters run and know how to", due.size());
-            });
+        if (!due.isEmpty()) forget(journal, due);
     }
 
     private static void forget(Serving journal, List<Operation> due) {

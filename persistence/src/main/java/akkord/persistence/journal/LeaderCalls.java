@@ -54,16 +54,6 @@ final class LeaderCalls {
         return attempt(request).thenAccept(nothing -> {});
     }
 
-    /** Whether all voters run, and can read operations of that kind. */
-    CompletableFuture<Boolean> votersKnow(byte operation) {
-        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
-        for (int voter : raft.voters()) {
-            if (voter == raft.nodeId()) continue;
-            all = all.thenCombine(knows(voter, operation), Boolean::logicalAnd);
-        }
-        return all;
-    }
-
     private CompletableFuture<Boolean> knows(int node, byte operation) {
         return peers.call(node, CallKind.KNOWN_OPERATIONS, new byte[0], tuning.callTimeout())
                 .handle((known, failure) -> failure == null && known.length > 0 && known[0] >= operation);

@@ -90,7 +90,7 @@ sealed interface Operation {
 
     /**
      * Nothing is left of an id but its highest sequence number: it need not be remembered for that id alone. Without effect if
-     * there is anything else by then. Written only when all voters know it; see {@link Forgetting}.
+     * there is anything else by then. See {@link Forgetting} and {@link ReplicatedJournal#useNewerFormsWhen}.
      */
     record Forget(String persistenceId, long highestSequenceNr) implements Operation {
         @Override

@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class ReplicatedJournal implements Extension {
     private final CompletableFuture<Void> leaderKnown = new CompletableFuture<>();
     private final CompletableFuture<ReplicatedJournal> ready = new CompletableFuture<>();
     private final Leadership leadership = new Leadership();
+    private volatile BooleanSupplier newerForms = () -> true;
     private boolean started;
     private boolean stopped;
     private @Nullable PeerCalls peers;
@@ -202,7 +204,7 @@ public final class ReplicatedJournal implements Extension {
             new Forgetting()
                     .lookEvery(
                             settings.tuning().forgetInterval(),
-                            () -> isLeader() ? serving() : null,
+                            () -> isLeader() && usesNewerForms() ? serving() : null,
                             system.scheduler(),
                             system.dispatchers().lookup(DISPATCHER));
             leaderKnown.get(settings.tuning().startTimeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -353,10 +355,16 @@ public final class ReplicatedJournal implements Extension {
         });
     }
 
-    /** Whether all voters run, and none is older than {@link Operation.Forget}. */
-    CompletableFuture<Boolean> votersAreUpToDate() {
-        Serving now = serving();
-        return now == null ? notRunning() : now.leader().votersKnow(Operation.FORGET);
+    /**
+     * Says from when on the journal may store what 0.1.0 cannot read: {@link Operation.Forget}, and snapshots in parts. Unless this is
+     * called it may at once.
+     */
+    public void useNewerFormsWhen(BooleanSupplier allowed) {
+        newerForms = allowed;
+    }
+
+    boolean usesNewerForms() {
+        return newerForms.getAsBoolean();
     }
 
     /** See {@link Access#read}. */

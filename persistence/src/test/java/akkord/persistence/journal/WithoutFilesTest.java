@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
@@ -78,9 +79,11 @@ class WithoutFilesTest {
     }
 
     @BesideOthers
-    void whatIsEmptyIsForgottenOnceAllVotersRun() throws Exception {
+    void whatIsEmptyIsForgottenOnceNewerFormsAreAllowed() throws Exception {
         String often = "akkord.journal.forget-interval = 100 ms\nakkord.snapshot-store.part-bytes = 1 KiB";
         cluster = JournalCluster.ofThree(folder, often);
+        AtomicBoolean allowed = new AtomicBoolean();
+        for (int id = 1; id <= 3; id++) cluster.node(id).journal().useNewerFormsWhen(allowed::get);
         int away = cluster.follower().id();
         cluster.kill(away);
         Node leader = cluster.leader();
@@ -90,8 +93,9 @@ class WithoutFilesTest {
         }
         assertThat(leader.journal().state().empty()).hasSize(50);
         assertThat(partsOfASnapshot(leader, 1))
-                .as("the one that is away may be older")
+                .as("a node may go back to an older version")
                 .isZero();
+        allowed.set(true);
         Node back = cluster.start(away, Set.of(1, 2, 3), often);
         within(back.started());
         await("all to forget", () -> IntStream.rangeClosed(1, 3)

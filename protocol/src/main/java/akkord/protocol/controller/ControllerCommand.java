@@ -199,6 +199,12 @@ public sealed interface ControllerCommand extends ControllerMessage {
     record PartitionResult(
             TopicPartition partition, @Nullable Refusal why) {}
 
+    /** Raises the cluster's {@link akkord.protocol.metadata.FeatureLevel}. Sent by {@link FeatureUpgrade} only. */
+    record RaiseFeatureLevel(int level, ActorRef<FeatureLevelResult> replyTo) implements Question<FeatureLevelResult> {}
+
+    /** @param why null when the cluster is at that level now */
+    record FeatureLevelResult(@Nullable Refusal why) implements ControllerMessage {}
+
     /** Forget a node that has gone for good. */
     record UnregisterNode(int node, ActorRef<StatusReply<Done>> replyTo) implements Question<StatusReply<Done>> {}
 

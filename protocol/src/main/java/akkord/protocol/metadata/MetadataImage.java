@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -97,15 +96,13 @@ public record MetadataImage(
         return Optional.ofNullable(topicNames.get(id)).map(topics::get);
     }
 
-    /**
-     * What all nodes know of transactions, those that are down included: they may come back as they were. 0: one of them knows
-     * nothing, and none may begin.
-     */
-    public int transactionVersion() {
-        return nodes.values().stream()
-                .mapToInt(node -> Objects.requireNonNullElse(node.transactionVersion(), 0))
-                .min()
-                .orElse(0);
+    /** See {@link FeatureLevel}; the first as long as nothing is known of the cluster. */
+    public int featureLevel() {
+        return clusterId.isEmpty() ? FeatureLevel.FIRST : FeatureLevel.inUse(nodes.values());
+    }
+
+    public boolean allows(Feature feature) {
+        return feature.isAllowedAt(featureLevel());
     }
 
     /** Partitions of which that node, and nobody else, is known to have every committed record or to lack the least. */

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  *     Null: not known, so every start may have lost some. A node that has lost some must catch up before it may lead
  * @param minInsyncReplicas its file's {@code min.insync.replicas}, by which it leads where nothing else was set. Null: an
  *     older Akkord does not tell
- * @param transactionVersion what it knows of transactions, by the levels of Kafka's feature {@code transaction.version}. Null: nothing, as
- *     an older Akkord
+ * @param transactionVersion of Kafka's feature {@code transaction.version}. Builds of feature level 2 tell and read this in place of
+ *     levels; null: 0.1.0
+ * @param featureLevel given by the controller: the {@link FeatureLevel} that the node is to use, which is the cluster's
+ * @param featureLevelMax the highest that its build knows
  */
 public record NodeImage(
         int id,
@@ -31,9 +33,21 @@ public record NodeImage(
         long epoch,
         @Nullable String recordsId,
         @Nullable Integer minInsyncReplicas,
-        @Nullable Integer transactionVersion) {
+        @Nullable Integer transactionVersion,
+        int featureLevel,
+        int featureLevelMax) {
 
-    /** One that has not been given its epoch yet, and may have lost records. */
+    /** Of Kafka's feature {@code transaction.version}, wherever there are {@link Feature#TRANSACTIONS}. */
+    public static final int TRANSACTION_VERSION = 2;
+
+    /** Builds from before feature levels neither send nor store them. */
+    public NodeImage {
+        int implied = transactionVersion == null ? FeatureLevel.FIRST : Feature.TRANSACTIONS.level();
+        if (featureLevel == 0) featureLevel = implied;
+        if (featureLevelMax == 0) featureLevelMax = implied;
+    }
+
+    /** One of this build that has not been given its epoch yet, and may have lost records. */
     public NodeImage(
             int id,
             String incarnation,
@@ -44,7 +58,22 @@ public record NodeImage(
             @Nullable String rack,
             String version,
             NodeStatus status) {
-        this(id, incarnation, host, kafkaPort, grpcPort, clusterPort, rack, version, status, 0, null, null, null);
+        this(
+                id,
+                incarnation,
+                host,
+                kafkaPort,
+                grpcPort,
+                clusterPort,
+                rack,
+                version,
+                status,
+                0,
+                null,
+                null,
+                TRANSACTION_VERSION,
+                FeatureLevel.NEWEST,
+                FeatureLevel.NEWEST);
     }
 
     public NodeImage withStatus(NodeStatus newStatus) {
@@ -61,7 +90,9 @@ public record NodeImage(
                 epoch,
                 recordsId,
                 minInsyncReplicas,
-                transactionVersion);
+                transactionVersion,
+                featureLevel,
+                featureLevelMax);
     }
 
     public NodeImage withEpoch(long newEpoch) {
@@ -78,7 +109,9 @@ public record NodeImage(
                 newEpoch,
                 recordsId,
                 minInsyncReplicas,
-                transactionVersion);
+                transactionVersion,
+                featureLevel,
+                featureLevelMax);
     }
 
     public NodeImage withRecordsId(@Nullable String newId) {
@@ -95,7 +128,9 @@ public record NodeImage(
                 epoch,
                 newId,
                 minInsyncReplicas,
-                transactionVersion);
+                transactionVersion,
+                featureLevel,
+                featureLevelMax);
     }
 
     public NodeImage withMinInsyncReplicas(int number) {
@@ -112,10 +147,12 @@ public record NodeImage(
                 epoch,
                 recordsId,
                 number,
-                transactionVersion);
+                transactionVersion,
+                featureLevel,
+                featureLevelMax);
     }
 
-    public NodeImage withTransactionVersion(int level) {
+    public NodeImage withFeatureLevels(int inUse, int max) {
         return new NodeImage(
                 id,
                 incarnation,
@@ -129,7 +166,9 @@ public record NodeImage(
                 epoch,
                 recordsId,
                 minInsyncReplicas,
-                level);
+                Feature.TRANSACTIONS.isAllowedAt(inUse) ? TRANSACTION_VERSION : null,
+                inUse,
+                max);
     }
 
     /** Whether this process has all that {@code former}, a process of the same node, counted as stored. */

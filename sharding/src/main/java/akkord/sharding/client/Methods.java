@@ -23,6 +23,8 @@ import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DeleteTopicResponse;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
+import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
+import akkord.protocol.grpc.v1.DescribeFeaturesResponse;
 import akkord.protocol.grpc.v1.DescribeFoldersRequest;
 import akkord.protocol.grpc.v1.DescribeFoldersResponse;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
@@ -53,6 +55,8 @@ import akkord.protocol.grpc.v1.RemoveNodeRequest;
 import akkord.protocol.grpc.v1.RemoveNodeResponse;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsResponse;
+import akkord.protocol.grpc.v1.UpgradeFeaturesRequest;
+import akkord.protocol.grpc.v1.UpgradeFeaturesResponse;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -95,6 +99,14 @@ public final class Methods {
             DescribeFoldersResponse.getDefaultInstance());
     public static final MethodDescriptor<MoveReplicaRequest, MoveReplicaResponse> MOVE_REPLICA = unary(
             "Cluster/MoveReplica", MoveReplicaRequest.getDefaultInstance(), MoveReplicaResponse.getDefaultInstance());
+    public static final MethodDescriptor<DescribeFeaturesRequest, DescribeFeaturesResponse> DESCRIBE_FEATURES = unary(
+            "Features/Describe",
+            DescribeFeaturesRequest.getDefaultInstance(),
+            DescribeFeaturesResponse.getDefaultInstance());
+    public static final MethodDescriptor<UpgradeFeaturesRequest, UpgradeFeaturesResponse> UPGRADE_FEATURES = unary(
+            "Features/Upgrade",
+            UpgradeFeaturesRequest.getDefaultInstance(),
+            UpgradeFeaturesResponse.getDefaultInstance());
     public static final MethodDescriptor<ProduceRequest, ProduceResponse> PRODUCE =
             unary("Producer/Produce", ProduceRequest.getDefaultInstance(), ProduceResponse.getDefaultInstance());
     public static final MethodDescriptor<ProduceRequest, ProduceResponse> PRODUCE_STREAM = method(

@@ -75,9 +75,18 @@ public final class DataFolder implements AutoCloseable {
         String known = identity.clusterId();
         if (clusterId.equals(known)) return;
         if (known != null) throw otherCluster(clusterId);
-        identity = identity.inCluster(clusterId);
+        write(identity.inCluster(clusterId));
+    }
+
+    /** From now on builds that do not know this feature level refuse the folder. @throws DataFolderException it cannot be written */
+    public void needs(int featureLevel) {
+        if (featureLevel > identity.format()) write(identity.withFormat(featureLevel));
+    }
+
+    private void write(Identity changed) {
         try {
-            identity.write(path);
+            changed.write(path);
+            identity = changed;
         } catch (IOException e) {
             throw new DataFolderException("cannot write to the data folder " + path + ": " + reason(e), e);
         }

@@ -16,6 +16,9 @@ public final class DataFolders implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataFolders.class);
 
+    /** An older build would take the logs that are in them for empty. */
+    private static final int LEVEL_OF_FURTHER_FOLDERS = 2;
+
     private final DataFolder own;
     private final List<RecordFolder> further;
     private final Map<String, String> absent;
@@ -39,6 +42,7 @@ public final class DataFolders implements AutoCloseable {
             KnownFolders known = KnownFolders.read(path);
             for (Path one : furtherPaths) further.add(RecordFolder.open(own, one, nodeId, known.idOf(one)));
             refuseCopies(further);
+            if (!further.isEmpty()) own.needs(LEVEL_OF_FURTHER_FOLDERS);
             known.write(further);
             further.forEach(folder -> tellTrouble(folder, path));
             return new DataFolders(own, further, known.without(further));

@@ -1,5 +1,6 @@
 package akkord.sharding.data;
 
+import akkord.protocol.metadata.FeatureLevel;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -11,12 +12,16 @@ import org.jspecify.annotations.Nullable;
  * Whose folder it is; kept in {@code node.properties}.
  *
  * @param folderId of a {@link RecordFolder}; null: the node's own folder, where all but records is
+ * @param format the {@link FeatureLevel} that a build must know to open the folder
  */
 record Identity(
-        int nodeId, @Nullable String clusterId, @Nullable String folderId) {
+        int nodeId, @Nullable String clusterId, @Nullable String folderId, int format) {
 
     private static final String FILE = "node.properties";
-    private static final String FORMAT = "1";
+
+    Identity(int nodeId, @Nullable String clusterId, @Nullable String folderId) {
+        this(nodeId, clusterId, folderId, FeatureLevel.FIRST);
+    }
 
     /** Null when the folder has none yet. @throws DataFolderException it cannot be understood */
     static @Nullable Identity read(Path folder) throws IOException {
@@ -25,24 +30,30 @@ record Identity(
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(Files.readString(file)));
-            if (!FORMAT.equals(properties.getProperty("format")))
+            String format = properties.getProperty("format", "");
+            if (!format.matches("[1-9][0-9]{0,8}") || Integer.parseInt(format) > FeatureLevel.NEWEST)
                 throw new DataFolderException(file + " has the format " + properties.getProperty("format")
-                        + "; this version of Akkord reads format " + FORMAT);
+                        + "; this version of Akkord reads formats up to " + FeatureLevel.NEWEST);
             return new Identity(
                     Integer.parseInt(properties.getProperty("node.id", "")),
                     properties.getProperty("cluster.id"),
-                    properties.getProperty("folder.id"));
+                    properties.getProperty("folder.id"),
+                    Integer.parseInt(format));
         } catch (IllegalArgumentException e) {
             throw new DataFolderException(file + " is damaged: it must name the node's id as node.id=N", e);
         }
     }
 
     Identity inCluster(String cluster) {
-        return new Identity(nodeId, cluster, folderId);
+        return new Identity(nodeId, cluster, folderId, format);
+    }
+
+    Identity withFormat(int level) {
+        return new Identity(nodeId, clusterId, folderId, level);
     }
 
     void write(Path folder) throws IOException {
-        String text = "# whose data this is; written by the node\nformat=" + FORMAT + "\nnode.id=" + nodeId + "\n"
+        String text = "# whose data this is; written by the node\nformat=" + format + "\nnode.id=" + nodeId + "\n"
                 + (clusterId == null ? "" : "cluster.id=" + clusterId + "\n")
                 + (folderId == null ? "" : "folder.id=" + folderId + "\n");
         WholeFile.replace(folder, FILE, text);

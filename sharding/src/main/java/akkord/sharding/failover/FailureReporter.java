@@ -363,7 +363,7 @@ public final class FailureReporter {
         NodeImage shown = around.cache().image().nodes().get(around.nodeId());
         return takesPart()
                 && shown != null
-                && !Objects.equals(shown.transactionVersion(), around.self().transactionVersion());
+                && shown.featureLevelMax() != around.self().featureLevelMax();
     }
 
     private Behavior<Command> onStopping() {

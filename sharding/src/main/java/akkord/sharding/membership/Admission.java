@@ -1,5 +1,6 @@
 package akkord.sharding.membership;
 
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.sharding.membership.Handshake.Answer;
 import akkord.sharding.membership.Handshake.Hello;
 import akkord.sharding.membership.Handshake.Kind;
@@ -26,6 +27,7 @@ final class Admission {
      * @param onlyThere partitions whose records nobody but the node that asks had
      * @param voters of the journal; none when that is not known here
      * @param journalLeader address (host:port) of the node that leads the journal; empty when that is this one, or not known
+     * @param featureLevel of the cluster; the first while that is not known
      */
     record View(
             @Nullable String clusterId,
@@ -34,7 +36,8 @@ final class Admission {
             Set<Integer> registered,
             List<String> onlyThere,
             Set<Integer> voters,
-            String journalLeader) {}
+            String journalLeader,
+            int featureLevel) {}
 
     private final int nodeId;
     private final String address;
@@ -113,6 +116,8 @@ final class Admission {
             return "the data folder of " + who + " belongs to cluster " + hello.clusterId() + ", but the node at "
                     + address + " is in cluster " + view.clusterId()
                     + ": start with another --data, or join the right nodes";
+        if (hello.featureLevelMax() < view.featureLevel())
+            return FeatureLevel.tooOld(hello.nodeId(), hello.featureLevelMax(), view.featureLevel());
         if (hello.nodeId() == nodeId && !hello.address().equals(address))
             return "node id " + nodeId + " is in use by the node at " + address
                     + ": give this node another --node-id, or stop that one";

@@ -62,7 +62,8 @@ final class Doorkeeper {
                 image.nodes().keySet(),
                 image.onlyOn(hello.nodeId()),
                 inside.voters().get(),
-                journalLeader(image, cluster));
+                journalLeader(image, cluster),
+                image.featureLevel());
     }
 
     /** The controller runs beside it. */

@@ -1,6 +1,7 @@
 package akkord.sharding.membership;
 
 import akka.actor.typed.ActorRef;
+import akkord.protocol.metadata.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ public sealed interface Handshake {
      * @param wantsToForm the caller asks to be the one who forms the cluster anew
      * @param votesAnew the caller has no journal, or none yet: if it ever voted, it does not know how
      * @param askedMillis by a clock of the caller's own that only grows; comes back with the answer
+     * @param featureLevelMax the highest that the caller knows; versions that do not tell know the first
      */
     record Hello(
             int protocolVersion,
@@ -31,8 +33,38 @@ public sealed interface Handshake {
             boolean wantsToForm,
             boolean votesAnew,
             long askedMillis,
+            int featureLevelMax,
             ActorRef<Answer> replyTo)
-            implements Handshake {}
+            implements Handshake {
+
+        public Hello {
+            featureLevelMax = Math.max(FeatureLevel.FIRST, featureLevelMax);
+        }
+
+        /** Of this build. */
+        public Hello(
+                int protocolVersion,
+                int nodeId,
+                String address,
+                @Nullable String clusterId,
+                long clockMillis,
+                boolean wantsToForm,
+                boolean votesAnew,
+                long askedMillis,
+                ActorRef<Answer> replyTo) {
+            this(
+                    protocolVersion,
+                    nodeId,
+                    address,
+                    clusterId,
+                    clockMillis,
+                    wantsToForm,
+                    votesAnew,
+                    askedMillis,
+                    FeatureLevel.NEWEST,
+                    replyTo);
+        }
+    }
 
     /**
      * @param nodeId of whom it comes from

@@ -22,6 +22,7 @@ import akkord.protocol.door.grpc.GrpcDoor;
 import akkord.protocol.door.grpc.OpenDoor;
 import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -160,7 +161,9 @@ final class NodeStart {
                 ofThisProcess,
                 coordinators::get);
         NodeImage process = self(addresses, ofThisProcess.incarnation());
+        FeaturePlane features = new FeaturePlane(actors, cache);
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
+            features.imageChanged(image);
             // before it shows this process, decisions in it were made about a former one
             if (ControlPlane.isShown(image, process)) partitions.imageChanged(image);
             replicas.imageChanged();
@@ -221,7 +224,8 @@ final class NodeStart {
         LOG.debug("the node is registered with the controller");
         // not when the doors are open: logs may take long, and others may need this node to know where groups are
         groups.startSoon();
-        transactions.startSoon();
+        features.registered(data, image);
+        features.once(Feature.TRANSACTIONS, transactions::startSoon);
         int opened = steps.awaitOpen(partitions.open(image));
         if (logs.join().isRecovered()) ofThisProcess.logsAreWhole();
         BESIDE.execute(() -> tidy(logs.join(), image, control.link(), ofThisProcess));
@@ -323,8 +327,7 @@ final class NodeStart {
                         settings.rack(),
                         Version.TEXT,
                         NodeStatus.UP)
-                .withMinInsyncReplicas(broker.integer("min.insync.replicas"))
-                .withTransactionVersion(TransactionPlane.VERSION);
+                .withMinInsyncReplicas(broker.integer("min.insync.replicas"));
     }
 
     private void closeUnowned(CompletableFuture<NodeLogs> logs) {

@@ -11,6 +11,7 @@ import akkord.actors.partition.LogHousekeeping;
 import akkord.actors.partition.Partition;
 import akkord.actors.partition.PartitionContext;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.partition.LocalPartition;
@@ -77,7 +78,8 @@ final class PartitionPlane {
                         Duration.ofMillis(context.brokerSettings().now().retentionCheckIntervalMillis())),
                 TopicBudgets.NAME,
                 Partition.dispatcher());
-        return new PartitionPlane(settings, context, reconciliation, Compactor.start(context));
+        Compactor compactor = Compactor.start(context, () -> cache.image().allows(Feature.COMPACTION));
+        return new PartitionPlane(settings, context, reconciliation, compactor);
     }
 
     /** The id has the topic's id; its log is kept under the topic's name, which the metadata knows. */

@@ -37,9 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TransactionPlane {
 
-    /** What this build knows, by the levels of Kafka's feature {@code transaction.version}. */
-    static final int VERSION = 2;
-
     private static final String LEFT_OPEN_MILLIS = "transaction.abort.timed.out.transaction.cleanup.interval.ms";
     private static final String SWEEP_MILLIS = "transaction.remove.expired.transaction.cleanup.interval.ms";
 

@@ -6,7 +6,9 @@ import akka.actor.typed.RecipientRef;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.ListParts;
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.transaction.DirectoryEntry;
 import akkord.protocol.transaction.TransactionAccess;
@@ -21,6 +23,7 @@ import akkord.sharding.group.ListedShards;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -41,7 +44,7 @@ public final class TransactionLink implements TransactionAccess {
     private final EntityAsks asks;
 
     /**
-     * @param metadata says whether all nodes know transactions
+     * @param metadata says whether the feature level allows transactions
      * @param answerWithin how long an answer may take that is not asked for with another patience
      * @param regions without which nobody can be asked
      */
@@ -65,23 +68,26 @@ public final class TransactionLink implements TransactionAccess {
                     ErrorCode.INVALID_REQUEST,
                     "a transactional id has at most " + ID_CHARS_MAX + " characters, this one has "
                             + transactionalId.length()));
-        if (metadata.image().transactionVersion() == 0)
-            return CompletableFuture.failedFuture(new RefusedException(
-                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "a node of the cluster runs an older version that knows no transactions: update it, or remove it"
-                            + " if it is gone for good"));
+        Optional<Refusal> tooEarly =
+                Feature.TRANSACTIONS.refusalAt(metadata.image().featureLevel());
+        if (tooEarly.isPresent()) return CompletableFuture.failedFuture(new RefusedException(tooEarly.get()));
         return asks.ask(() -> coordinator(transactionalId), atMost, command);
     }
 
     @Override
     public CompletionStage<List<TransactionListing>> list() {
-        return list(any -> true);
+        return isAllowed() ? list(any -> true) : NONE.list();
     }
 
     @Override
     public CompletionStage<List<TransactionListing>> listHere() {
+        if (!isAllowed()) return NONE.listHere();
         return ListedShards.ask(system, asks, TransactionSharding.TRANSACTIONS, answerWithin)
                 .thenCompose(shards -> list(id -> shards.include(TransactionSharding.shardOf(id))));
+    }
+
+    private boolean isAllowed() {
+        return metadata.image().allows(Feature.TRANSACTIONS);
     }
 
     private CompletionStage<List<TransactionListing>> list(Predicate<String> wanted) {

@@ -22,9 +22,9 @@ class AdmissionTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final TestProbe<Answer> PROBE = KIT.createTestProbe();
     private static final long NOW = 1_000_000_000L;
-    private static final View ALONE = new View("ours", Map.of(), false, Set.of(), List.of(), Set.of(1, 2), "");
+    private static final View ALONE = new View("ours", Map.of(), false, Set.of(), List.of(), Set.of(1, 2), "", 2);
     private static final View MEMBER =
-            new View("ours", Map.of(1, "a:1", 2, "b:1"), false, Set.of(1, 2), List.of(), Set.of(1, 2), "");
+            new View("ours", Map.of(1, "a:1", 2, "b:1"), false, Set.of(1, 2), List.of(), Set.of(1, 2), "", 2);
 
     private final Admission admission =
             new Admission(1, "a:1", 17, Duration.ofMinutes(5), Duration.ofSeconds(10), false, false);
@@ -86,14 +86,16 @@ class AdmissionTest {
 
     @Test
     void aNewFolderMustNotTakeThePlaceOfTheOnlyOneThatHadAllRecords() {
-        View only = new View("ours", Map.of(1, "a:1"), false, Set.of(1, 3), List.of("t-0", "t-4"), Set.of(1, 2, 3), "");
+        View only =
+                new View("ours", Map.of(1, "a:1"), false, Set.of(1, 3), List.of("t-0", "t-4"), Set.of(1, 2, 3), "", 2);
         Answer answer = ask(hello(1, 3, "c:1", null, NOW), only);
         assertThat(answer.kind()).isEqualTo(Kind.REFUSED);
         assertThat(answer.sentence())
                 .contains(
                         "only node 3 had all records of 2 partitions, such as t-0", "--data", "cluster remove-node 3");
         assertThat(ask(hello(1, 3, "c:1", "ours", NOW), only).kind()).isEqualTo(Kind.COME_IN);
-        View removed = new View("ours", Map.of(1, "a:1"), false, Set.of(1), List.of("t-0", "t-4"), Set.of(1, 2, 3), "");
+        View removed =
+                new View("ours", Map.of(1, "a:1"), false, Set.of(1), List.of("t-0", "t-4"), Set.of(1, 2, 3), "", 2);
         assertThat(ask(hello(1, 3, "c:1", null, NOW), removed).kind()).isEqualTo(Kind.COME_IN);
     }
 
@@ -110,7 +112,7 @@ class AdmissionTest {
     }
 
     private static View voters(Integer... nodes) {
-        return new View("ours", Map.of(1, "a:1", 2, "b:1"), false, Set.of(1, 2, 3), List.of(), Set.of(nodes), "b:1");
+        return new View("ours", Map.of(1, "a:1", 2, "b:1"), false, Set.of(1, 2, 3), List.of(), Set.of(nodes), "b:1", 2);
     }
 
     @Test
@@ -135,7 +137,7 @@ class AdmissionTest {
 
     @Test
     void whoJoinsAClusterPromisesNothingAndSaysSo() {
-        View joining = new View("ours", Map.of(), true, Set.of(), List.of(), Set.of(1, 2), "");
+        View joining = new View("ours", Map.of(), true, Set.of(), List.of(), Set.of(1, 2), "", 2);
         assertThat(ask(candidate(2), joining).kind()).isEqualTo(Kind.NOT_IN_A_CLUSTER);
         assertThat(ask(candidate(2), joining).bound()).isTrue();
     }
@@ -144,5 +146,13 @@ class AdmissionTest {
         Answer answer = ask(hello, MEMBER);
         assertThat(answer.kind()).isEqualTo(Kind.REFUSED);
         assertThat(answer.sentence()).contains(parts);
+    }
+
+    @Test
+    void aNodeThatTellsNoFeatureLevelIsRefusedOnceTheLevelWasRaised() {
+        Hello older = new Hello(1, 3, "c:1", null, NOW, false, false, 5, 0, PROBE.ref());
+        Answer answer = admission.answer(older, ALONE, NOW, 0);
+        assertThat(answer.kind()).isEqualTo(Kind.REFUSED);
+        assertThat(answer.sentence()).contains("feature level 2", "node 3 knows levels up to 1");
     }
 }

@@ -118,7 +118,7 @@ final class SimulatedNode {
                                 (one, same) -> one))
                 : Map.of();
         boolean bound = phase == Phase.JOINING || phase == Phase.ENDING;
-        View view = new View("ours", members, bound, voters, List.of(), voters, "");
+        View view = new View("ours", members, bound, voters, List.of(), voters, "", 2);
         return admission.answer(hello, view, 0, world.now);
     }
 

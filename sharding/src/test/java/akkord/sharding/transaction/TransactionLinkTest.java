@@ -32,6 +32,7 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupReply;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -160,9 +161,9 @@ class TransactionLinkTest {
                 Props.empty());
     }
 
-    private static MetadataCache metadata(int transactionVersion) {
-        NodeImage node = new NodeImage(NODE, "i", "127.0.0.1", 1, 2, 3, null, "v", NodeStatus.UP);
-        if (transactionVersion > 0) node = node.withTransactionVersion(transactionVersion);
+    private static MetadataCache metadata(int featureLevel) {
+        NodeImage node = new NodeImage(NODE, "i", "127.0.0.1", 1, 2, 3, null, "v", NodeStatus.UP)
+                .withFeatureLevels(featureLevel, FeatureLevel.NEWEST);
         PartitionImage partition = new PartitionImage(NODE, 0, 0, List.of(NODE), List.of(NODE));
         TopicImage topic = new TopicImage("t", TOPIC, false, Map.of(), List.of(partition));
         MetadataImage image = MetadataImage.of(1, "c", NODE, Map.of(NODE, node), Map.of("t", topic), Map.of());
@@ -283,12 +284,13 @@ class TransactionLinkTest {
     }
 
     @Test
-    void noTransactionBeginsWhileANodeKnowsNothingOfThem() {
-        TransactionLink early = new TransactionLink(system, metadata(0), PATIENCE, new FirstUse(() -> {}));
+    void noTransactionBeginsBeforeTheFeatureLevelAllowsIt() {
+        TransactionLink early = new TransactionLink(system, metadata(1), PATIENCE, new FirstUse(() -> {}));
         assertThatThrownBy(() -> join(early.<Described>ask("t", TransactionCommand.Describe::new)))
                 .isInstanceOfSatisfying(
                         RefusedException.class,
-                        refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+                        refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION));
+        assertThat(join(early.list())).isEmpty();
     }
 
     @Test

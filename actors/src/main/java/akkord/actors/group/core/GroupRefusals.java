@@ -73,12 +73,6 @@ final class GroupRefusals {
                 "the group is not a streams group: stop its members, or take another application.id");
     }
 
-    static Refusal amongOlder() {
-        return new Refusal(
-                ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                "a node of the cluster is of a build that knows no streams groups: there are none before it runs a newer one");
-    }
-
     static Refusal ofStreams() {
         return new Refusal(
                 ErrorCode.INCONSISTENT_GROUP_PROTOCOL,

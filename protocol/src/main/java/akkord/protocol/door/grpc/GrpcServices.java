@@ -18,6 +18,7 @@ import akkord.protocol.door.grpc.consume.GroupStarts;
 import akkord.protocol.door.grpc.deadletter.DeadLetterContext;
 import akkord.protocol.door.grpc.deadletter.DeadLetterCopy;
 import akkord.protocol.door.grpc.deadletter.DeadLetterSettings;
+import akkord.protocol.door.grpc.feature.FeaturesService;
 import akkord.protocol.door.grpc.query.QueryContext;
 import akkord.protocol.door.grpc.query.QueryService;
 import akkord.protocol.door.grpc.query.QuerySettings;
@@ -31,6 +32,8 @@ import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterHandlerFactory;
 import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.ConsumerHandlerFactory;
+import akkord.protocol.grpc.v1.Features;
+import akkord.protocol.grpc.v1.FeaturesHandlerFactory;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchHandlerFactory;
 import akkord.protocol.grpc.v1.FetchRequest;
@@ -73,6 +76,7 @@ final class GrpcServices {
                 Groups.name,
                 Consumer.name,
                 Transactions.name,
+                Features.name,
                 Cluster.name));
     }
 
@@ -98,6 +102,8 @@ final class GrpcServices {
                 TransactionsHandlerFactory.create(transactions(system, context, groups), failures, system),
                 ConsumerHandlerFactory.create(consumer, failures, system),
                 ClusterHandlerFactory.create(new ClusterService(context), failures, system),
+                FeaturesHandlerFactory.create(
+                        new FeaturesService(context.metadata(), context.controller()), failures, system),
                 HealthHandlerFactory.create(health, failures, system),
                 ServerReflection.create(
                         List.of(
@@ -109,6 +115,7 @@ final class GrpcServices {
                                 Transactions.description,
                                 Consumer.description,
                                 Cluster.description,
+                                Features.description,
                                 Health.description),
                         system));
         return new Services(handler, new DeadLetterCopy(letters(system, context, fetch, produce, creation)));

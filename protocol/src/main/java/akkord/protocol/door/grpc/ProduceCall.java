@@ -14,6 +14,8 @@ import akkord.protocol.door.grpc.transaction.WritingCall;
 import akkord.protocol.grpc.v1.BatchesPart;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
@@ -85,9 +87,10 @@ final class ProduceCall {
      */
     CompletionStage<@Nullable StreamProducer> producer() {
         CompletableFuture<@Nullable StreamProducer> producer = ids.next()
-                .<@Nullable StreamProducer>thenApply(id -> metadata.image().transactionVersion() == 0
-                        ? null
-                        : new StreamProducer(id, transactions.retryAfter()))
+                .<@Nullable StreamProducer>thenApply(
+                        id -> FeatureLevel.allKnow(metadata.image().nodes().values(), Feature.TRANSACTIONS)
+                                ? new StreamProducer(id, transactions.retryAfter())
+                                : null)
                 .toCompletableFuture();
         return producer.completeOnTimeout(null, ID_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(nobody -> null);

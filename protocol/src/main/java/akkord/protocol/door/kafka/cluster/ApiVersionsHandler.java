@@ -43,7 +43,7 @@ final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequestData>
         }
         ApiVersionsResponseData response = new ApiVersionsResponseData();
         table.get().forEach(row -> response.apiKeys().add(offered(row)));
-        FeatureLevels.tell(response, context.metadata().image().transactionVersion());
+        FeatureLevels.tell(response, context.metadata().image().featureLevel());
         call.answer(response);
     }
 

@@ -22,6 +22,7 @@ public final class ClusterRequests {
                         ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, EVENT_LOOP, new AlterReplicaLogDirsHandler(context)),
                 new RequestRow(ApiKeys.DESCRIBE_CLUSTER, 0, 2, EVENT_LOOP, new DescribeClusterHandler(context)),
                 new RequestRow(ApiKeys.DESCRIBE_QUORUM, 0, 2, EVENT_LOOP, new DescribeQuorumHandler(context)),
+                new RequestRow(ApiKeys.UPDATE_FEATURES, 0, 2, EVENT_LOOP, new UpdateFeaturesHandler(context)),
                 new RequestRow(ApiKeys.UNREGISTER_BROKER, 0, 0, EVENT_LOOP, new UnregisterBrokerHandler(context)));
     }
 }

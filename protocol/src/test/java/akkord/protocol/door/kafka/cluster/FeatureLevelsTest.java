@@ -33,11 +33,11 @@ class FeatureLevelsTest {
 
     /** A client that has heard of them before takes them for new only in a later epoch. */
     @Test
-    void transactionsAreOfferedOnceEveryNodeKnowsThem() {
-        ApiVersionsResponseData before = told(node(1).withTransactionVersion(2), node(2));
+    void transactionsAreOfferedOnceTheLevelWasRaised() {
+        ApiVersionsResponseData before = told(node(1).withFeatureLevels(1, 3), node(2).withFeatureLevels(1, 3));
         assertThat(before.finalizedFeatures().find("transaction.version")).isNull();
         assertThat(before.finalizedFeatures().find("group.version")).isNotNull();
-        ApiVersionsResponseData after = told(node(1).withTransactionVersion(2), node(2).withTransactionVersion(2));
+        ApiVersionsResponseData after = told(node(1), node(2));
         FinalizedFeatureKey level = after.finalizedFeatures().find("transaction.version");
         assertThat(level.maxVersionLevel()).isEqualTo((short) 2);
         assertThat(after.supportedFeatures().find("transaction.version").maxVersion())

@@ -1,0 +1,85 @@
+package akkord.actors.controller;
+
+import static akkord.actors.controller.Fixtures.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.controller.ControllerCommand.RaiseFeatureLevel;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.FeatureLevel;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.NodeStatus;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FeatureLevelTest {
+
+    private final CoreHarness cluster = new CoreHarness(Map.of());
+
+    private static NodeImage released(int id) {
+        return node(id).withFeatureLevels(1, 1);
+    }
+
+    /** Two nodes in a journal of 0.1.0, both started anew with this build. */
+    private void givenARolledCluster() {
+        cluster.state = cluster.state.withNode(released(1), List.of()).withNode(released(2), List.of());
+        cluster.image = cluster.state.image(1);
+        cluster.register(node(1));
+        cluster.register(node(2));
+    }
+
+    private Refusal raise(int level) {
+        return cluster.decide(new RaiseFeatureLevel(level, CoreHarness.nobody()))
+                .why();
+    }
+
+    @Test
+    void aNewClusterBeginsAtTheNewestLevelWhichHasEveryFeature() {
+        cluster.register(node(1));
+        assertThat(Feature.values()).allMatch(cluster.image::allows);
+    }
+
+    @Test
+    void theLevelStaysUntilItIsRaisedAlsoWhenNodesJoin() {
+        givenARolledCluster();
+        cluster.register(node(3));
+        assertThat(cluster.image.nodes().values()).allMatch(node -> node.featureLevel() == 1);
+        assertThat(raise(2)).isNull();
+        assertThat(cluster.image.featureLevel()).isEqualTo(2);
+        assertThat(cluster.image.allows(Feature.SECURITY)).isFalse();
+    }
+
+    @Test
+    void aNodeThatWentBackHoldsUpTheUpgrade() {
+        givenARolledCluster();
+        assertThat(cluster.register(released(2)).isSuccess()).isTrue();
+        assertThat(raise(2).message()).contains("not known to node 2");
+        assertThat(cluster.image.featureLevel()).isEqualTo(1);
+    }
+
+    @Test
+    void aNodeThatIsAwayHoldsUpTheUpgrade() {
+        givenARolledCluster();
+        cluster.report(2, NodeStatus.DOWN);
+        assertThat(raise(2).message()).contains("start node 2");
+    }
+
+    @Test
+    void afterTheUpgradeThereIsNoWayBack() {
+        givenARolledCluster();
+        raise(2);
+        assertThat(raise(1).message()).contains("cannot be lowered");
+        assertThat(cluster.register(released(2)).getError()).hasMessageContaining("newer version");
+        assertThat(cluster.image.featureLevel()).isEqualTo(2);
+    }
+
+    @Test
+    void neitherThePresentLevelNorAnUnknownOneWritesAnything() {
+        givenARolledCluster();
+        cluster.journal.clear();
+        assertThat(raise(1)).isNull();
+        assertThat(raise(FeatureLevel.NEWEST + 1).message()).contains("knows feature levels up to");
+        assertThat(cluster.journal).isEmpty();
+    }
+}

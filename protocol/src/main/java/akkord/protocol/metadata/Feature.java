@@ -1,0 +1,49 @@
+package akkord.protocol.metadata;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import java.util.Optional;
+
+/**
+ * A capability that stores or sends what older nodes cannot read, with the {@link FeatureLevel} from which on it may be used. A
+ * level that was released never gains a feature: a new one takes the next level.
+ */
+public enum Feature {
+    JOURNAL_CLEANUP(2, "forgetting deleted groups in the journal"),
+    LARGE_METADATA(2, "metadata larger than one message between nodes"),
+    TRANSACTIONS(2, "transactions"),
+    STREAMS_GROUPS(2, "groups of Kafka Streams' protocol"),
+    COMPACTION(2, "compaction"),
+
+    SECURITY(3, "users, ACLs and quotas"),
+    BALANCE(3, "balancing and draining nodes");
+
+    private final int level;
+    private final String description;
+
+    Feature(int level, String description) {
+        this.level = level;
+        this.description = description;
+    }
+
+    public int level() {
+        return level;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    public boolean isAllowedAt(int clusterLevel) {
+        return clusterLevel >= level;
+    }
+
+    /** UNSUPPORTED_VERSION and what to do about it; nothing where the level allows this feature. */
+    public Optional<Refusal> refusalAt(int clusterLevel) {
+        if (isAllowedAt(clusterLevel)) return Optional.empty();
+        return Optional.of(new Refusal(
+                ErrorCode.UNSUPPORTED_VERSION,
+                "the cluster is at feature level " + clusterLevel + " and needs level " + level + " for " + description
+                        + ": start all nodes with this version of Akkord, then run `akkord cluster upgrade`"));
+    }
+}

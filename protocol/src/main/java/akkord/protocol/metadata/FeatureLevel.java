@@ -1,0 +1,79 @@
+package akkord.protocol.metadata;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The number that says which {@link Feature}s a cluster uses. It grows only when an operator asks, so that nodes can go back to an
+ * older version until then, and it never falls. The controller keeps it with each node's registration.
+ */
+public final class FeatureLevel {
+
+    /** As Kafka's clients and tools know it. */
+    public static final String NAME = "akkord.version";
+
+    /** That of Akkord 0.1.0. */
+    public static final int FIRST = 1;
+
+    /** The highest that this build knows. A new cluster begins at it. */
+    public static final int NEWEST = 3;
+
+    private FeatureLevel() {}
+
+    /** Of the cluster that has these nodes, those that are down included. */
+    public static int inUse(Collection<NodeImage> nodes) {
+        if (nodes.isEmpty()) return NEWEST;
+        int lowest = Integer.MAX_VALUE;
+        for (NodeImage node : nodes) lowest = Math.min(lowest, node.featureLevel());
+        return lowest;
+    }
+
+    /** Enough for what is only sent and never stored: that keeps no node from going back. */
+    public static boolean allKnow(Collection<NodeImage> nodes, Feature feature) {
+        return nodes.stream().allMatch(node -> feature.isAllowedAt(node.featureLevelMax()));
+    }
+
+    /** Why the cluster of these nodes cannot go to that level now; nothing if it can, or is there. */
+    public static Optional<Refusal> upgradeRefusal(Collection<NodeImage> nodes, int wanted) {
+        return obstacle(nodes, wanted).map(sentence -> new Refusal(ErrorCode.INVALID_UPDATE_VERSION, sentence));
+    }
+
+    private static Optional<String> obstacle(Collection<NodeImage> nodes, int wanted) {
+        int present = inUse(nodes);
+        if (wanted == present) return Optional.empty();
+        if (wanted < present)
+            return Optional.of("the cluster is at feature level " + present
+                    + ", which cannot be lowered: older versions cannot read what it has stored");
+        if (wanted > NEWEST)
+            return Optional.of("this version of Akkord knows feature levels up to " + NEWEST + ", not " + wanted);
+        List<Integer> older = ids(nodes, node -> node.featureLevelMax() < wanted);
+        if (!older.isEmpty())
+            return Optional.of("feature level " + wanted + " is not known to " + named(older)
+                    + ": start every node with the newer version of Akkord first");
+        // whoever is away may be on its way back to an older version
+        List<Integer> away = ids(nodes, node -> node.status() != NodeStatus.UP);
+        if (away.isEmpty()) return Optional.empty();
+        return Optional.of("every node must be up for an upgrade: start " + named(away)
+                + ", or remove what is gone for good with `akkord cluster remove-node`");
+    }
+
+    private static List<Integer> ids(Collection<NodeImage> nodes, Predicate<NodeImage> which) {
+        return nodes.stream().filter(which).map(NodeImage::id).sorted().toList();
+    }
+
+    private static String named(List<Integer> ids) {
+        return (ids.size() == 1 ? "node " : "nodes ")
+                + ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+
+    /** The sentence for a node that knows less than the cluster uses. */
+    public static String tooOld(int node, int levelMax, int clusterLevel) {
+        return "the cluster is at feature level " + clusterLevel + ", and node " + node + " knows levels up to "
+                + levelMax + ": start it with a newer version of Akkord";
+    }
+}
