@@ -153,7 +153,7 @@ final class PartitionEvents {
                     " is node " + after.leader() + ", was " + (before.hasLeader() ? "" + before.leader() : "nobody")
                             + (withEpoch ? ", in epoch " + after.leaderEpoch() : "") + ", " + pause(change, cause, now)
                             + why,
-                    leader));
+                    withPause(leader, change, cause, now)));
         if (change.isLoss())
             lines.add(new Line(
                     "partition-offline",
@@ -165,7 +165,11 @@ final class PartitionEvents {
                     "isr-changed",
                     "in-sync replicas of ",
                     " are " + after.inSyncReplicas() + ", were " + before.inSyncReplicas() + why,
-                    Map.of()));
+                    Map.of(
+                            "replicas-left",
+                            onlyInSyncIn(before, after),
+                            "replicas-joined",
+                            onlyInSyncIn(after, before))));
         return lines;
     }
 
@@ -178,5 +182,21 @@ final class PartitionEvents {
                 ? line.head() + names + line.tail()
                 : line.head() + "each of " + count + " partitions" + line.tail() + ": " + names;
         events.tell(line.kind(), message, details);
+    }
+
+    /** With the time without a leader, where there was one and it is known. */
+    private Map<String, String> withPause(Map<String, String> details, Change change, Cause cause, long now) {
+        long millis = change.before().hasLeader()
+                ? silence(change, cause)
+                : now - leaderlessSince.getOrDefault(change.partition(), now);
+        Map<String, String> all = new HashMap<>(details);
+        if (millis > 0) all.put("without-leader-ms", Long.toString(millis));
+        return all;
+    }
+
+    private static String onlyInSyncIn(PartitionImage one, PartitionImage other) {
+        return Long.toString(one.inSyncReplicas().stream()
+                .filter(node -> !other.inSyncReplicas().contains(node))
+                .count());
     }
 }

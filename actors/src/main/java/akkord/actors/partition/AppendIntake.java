@@ -60,7 +60,7 @@ final class AppendIntake {
 
     void take(Append append) throws DamagedLogException {
         order.inLeaderEpoch(replica.state().leaderEpoch());
-        PendingAppend pending = new PendingAppend(append, order);
+        PendingAppend pending = new PendingAppend(append, order).countedIn(replica.traffic());
         boolean crowded = replica.core().isCrowded() || unwritten.preparations.isFull();
         Admission verdict = firstVerdict(pending, crowded);
         if (!(verdict instanceof Admission.Refused) && transactions.isToJoin(pending)) transactions.join(pending);

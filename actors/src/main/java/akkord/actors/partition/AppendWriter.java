@@ -7,6 +7,7 @@ import akkord.persistence.log.producers.ProducerVerdict;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.DamagedLogException;
@@ -124,6 +125,9 @@ final class AppendWriter {
         if (logEnd != expected) throw new IllegalStateException("the log ends at " + logEnd + ", not at " + expected);
         long bytes = 0;
         for (WrittenAppend append : written) bytes += append.bytes();
+        TopicTraffic traffic = replica.traffic();
+        traffic.add(TopicTraffic.Count.RECORDS_IN, logEnd - written.get(0).baseOffset());
+        traffic.add(TopicTraffic.Count.BYTES_IN, bytes);
         replica.readers.wrote(logEnd, bytes);
         replica.step(new ReplicaEvent.Wrote(written, logEnd));
     }

@@ -4,6 +4,7 @@ import akkord.actors.partition.core.ReplicaEvent;
 import akkord.persistence.folders.FolderCheck;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
+import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.LogReader.EpochEnd;
@@ -65,6 +66,7 @@ final class Follower {
         if (fault != null) throw new IOException("node " + position.leader() + " sent what cannot be stored: " + fault);
         for (ByteBuffer run : LeaderBatches.byEpoch(bytes))
             log.append(new ByteBuffer[] {run}, LeaderBatches.epoch(run, run.position()));
+        replica.traffic().add(TopicTraffic.Count.REPLICATION_BYTES_IN, bytes.remaining());
         long start = replica.state().logStartOffset();
         if (log.logStartOffset() < start) log.advanceLogStart(start);
     }

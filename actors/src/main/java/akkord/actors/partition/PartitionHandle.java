@@ -1,6 +1,8 @@
 package akkord.actors.partition;
 
 import akka.actor.typed.ActorRef;
+import akkord.protocol.metrics.TopicTraffic;
+import akkord.protocol.metrics.Traffic;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionView;
@@ -10,10 +12,12 @@ final class PartitionHandle implements LocalPartition {
 
     private final ActorRef<Object> self;
     private final ActorRef<PartitionCommand> actor;
+    private final Traffic traffic;
     private volatile PartitionView view;
     private volatile long highWatermarkToKeep;
 
-    PartitionHandle(ActorRef<Object> self, PartitionView view) {
+    PartitionHandle(ActorRef<Object> self, PartitionView view, Traffic traffic) {
+        this.traffic = traffic;
         this.self = self;
         this.actor = self.narrow();
         this.view = view;
@@ -27,6 +31,11 @@ final class PartitionHandle implements LocalPartition {
     @Override
     public PartitionView view() {
         return view;
+    }
+
+    @Override
+    public TopicTraffic traffic() {
+        return traffic.of(view.partition().topic());
     }
 
     /** @param watermarkToKeep how much of the view's high watermark may be written down for the next start */

@@ -1,6 +1,7 @@
 package akkord.actors.partition;
 
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metrics.Traffic;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import java.util.Collection;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionRegistry implements LocalPartitions {
 
     private final ConcurrentMap<TopicPartition, PartitionHandle> handles = new ConcurrentHashMap<>();
+    private final Traffic traffic = new Traffic();
     private final AtomicIntegerArray phases = new AtomicIntegerArray(PartitionPhase.values().length);
 
     private volatile Runnable opened = () -> {};
@@ -36,6 +38,11 @@ public final class PartitionRegistry implements LocalPartitions {
     @Override
     public Collection<LocalPartition> all() {
         return Collections.unmodifiableCollection(handles.values());
+    }
+
+    @Override
+    public Traffic allTraffic() {
+        return traffic;
     }
 
     /** How many of this node's replicas are in {@code phase}. */

@@ -9,6 +9,7 @@ import akkord.persistence.log.producers.ProducerVerdict;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.AppendResult.NotAppended;
@@ -42,6 +43,7 @@ final class PendingAppend implements Reply<AppendResult> {
     private ByteBuffer bytes;
     private boolean answered;
     private boolean released;
+    private TopicTraffic traffic = TopicTraffic.UNREPORTED;
 
     /** One that comes where nothing is written. */
     PendingAppend(Append append) {
@@ -66,6 +68,13 @@ final class PendingAppend implements Reply<AppendResult> {
 
     long producerId() {
         return producerId;
+    }
+
+    /** Counts it now, and again if it is refused. */
+    PendingAppend countedIn(TopicTraffic ofTopic) {
+        traffic = ofTopic;
+        traffic.add(TopicTraffic.Count.PRODUCES, 1);
+        return this;
     }
 
     short producerEpoch() {
@@ -131,6 +140,9 @@ final class PendingAppend implements Reply<AppendResult> {
     public void send(AppendResult answer) {
         if (answered) return;
         answered = true;
+        // as in Kafka, a change of leader is no failure
+        if (answer instanceof NotAppended not && not.why().code() != ErrorCode.NOT_LEADER_OR_FOLLOWER)
+            traffic.add(TopicTraffic.Count.FAILED_PRODUCES, 1);
         if (answer instanceof NotAppended && order != null)
             order.refused(producerId, producerEpoch, baseSequence, append.connection());
         try {

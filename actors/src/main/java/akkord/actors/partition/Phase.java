@@ -98,7 +98,7 @@ abstract class Phase extends AbstractBehavior<Object> {
     }
 
     Behavior<Object> onAppend(Append append) {
-        PendingAppend pending = new PendingAppend(append);
+        PendingAppend pending = new PendingAppend(append).countedIn(replica.traffic());
         pending.refuse(refusal());
         pending.release();
         return this;

@@ -19,7 +19,7 @@ final class PublishedView {
     PublishedView(TopicPartition partition, PartitionRegistry registry, ActorRef<Object> self, ReplicaCore core) {
         this.partition = partition;
         this.registry = registry;
-        this.handle = new PartitionHandle(self, view(core, 0, TopicId.ZERO, null));
+        this.handle = new PartitionHandle(self, view(core, 0, TopicId.ZERO, null), registry.allTraffic());
     }
 
     /** @param log null while it is closed */

@@ -14,6 +14,7 @@ import akkord.actors.partition.core.ReplicaState;
 import akkord.actors.partition.core.ReplicaTimes;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.time.SteadyTime;
 import java.util.List;
 import java.util.Map;
@@ -188,5 +189,9 @@ final class Replica {
                         kind,
                         message,
                         Map.of("topic", partition.topic(), "partition", Integer.toString(partition.partition())));
+    }
+
+    TopicTraffic traffic() {
+        return context.registry().allTraffic().of(partition.topic());
     }
 }

@@ -1,6 +1,7 @@
 package akkord.protocol.partition;
 
 import akka.actor.typed.ActorRef;
+import akkord.protocol.metrics.TopicTraffic;
 
 /** A partition replica of this node: its actor, and what may be read of it without asking. */
 public interface LocalPartition {
@@ -8,4 +9,9 @@ public interface LocalPartition {
     ActorRef<PartitionCommand> actor();
 
     PartitionView view();
+
+    /** Where what is read of it is counted. */
+    default TopicTraffic traffic() {
+        return TopicTraffic.UNREPORTED;
+    }
 }

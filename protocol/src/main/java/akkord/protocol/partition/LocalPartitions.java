@@ -1,6 +1,7 @@
 package akkord.protocol.partition;
 
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metrics.Traffic;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -12,4 +13,9 @@ public interface LocalPartitions {
     LocalPartition find(TopicPartition partition);
 
     Collection<LocalPartition> all();
+
+    /** What has gone into and out of them. */
+    default Traffic allTraffic() {
+        return new Traffic();
+    }
 }

@@ -3,6 +3,7 @@ package akkord.protocol.partition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metrics.TopicTraffic;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,9 +31,11 @@ public sealed interface LogAnswer<T> {
         } catch (OffsetOutOfRangeException outside) {
             return new OutOfRange<>(String.valueOf(outside.getMessage()));
         } catch (DamagedLogException damaged) {
+            partition.traffic().add(TopicTraffic.Count.FAILED_FETCHES, 1);
             partition.actor().tell(damaged.report());
             return new Unreadable<>(String.valueOf(damaged.getMessage()), true);
         } catch (IOException unreadable) {
+            partition.traffic().add(TopicTraffic.Count.FAILED_FETCHES, 1);
             Log.LOG.error("{} cannot be read", partition.view().partition(), unreadable);
             return new Unreadable<>(String.valueOf(unreadable.getMessage()), false);
         }

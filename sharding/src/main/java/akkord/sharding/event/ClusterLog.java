@@ -5,6 +5,7 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import akkord.protocol.event.ClusterEvent;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.metrics.Reporter;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ public final class ClusterLog implements ClusterEvents {
     private final int nodeId;
     private final Clock clock;
     private final EventRing ring;
+    private final EventMetrics metrics = new EventMetrics();
     private volatile Consumer<ClusterEvent> shared = event -> {};
 
     /** @param rememberedMax events kept for those who begin to watch */
@@ -37,8 +39,14 @@ public final class ClusterLog implements ClusterEvents {
     private ClusterEvent tellHere(String kind, String message, Map<String, String> details) {
         LOG.info(message);
         ClusterEvent event = new ClusterEvent(clock.millis(), nodeId, kind, message, details);
+        metrics.count(event);
         ring.add(event);
         return event;
+    }
+
+    /** Of what was told on this node. */
+    public Reporter metrics() {
+        return metrics;
     }
 
     /** For what every node sees for itself: told here, and not to the others. */

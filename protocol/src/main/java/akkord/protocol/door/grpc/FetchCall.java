@@ -60,6 +60,7 @@ final class FetchCall {
         FetchRound whole = new FetchRound(all);
         Refusal refusal = whole.refusalOfAll();
         if (refusal != null) throw new RefusedException(refusal);
+        round.countAsSent();
         return whole.response();
     }
 }

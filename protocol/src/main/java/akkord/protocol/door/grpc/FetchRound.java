@@ -56,4 +56,12 @@ record FetchRound(List<PartitionRead> reads) {
     List<FetchPosition> again() {
         return reads.stream().map(PartitionRead::again).toList();
     }
+
+    /** Once it is certain that this is the answer. */
+    void countAsSent() {
+        for (PartitionRead read : reads) {
+            PartitionRead.WaitOn from = read.waitOn();
+            if (from != null) from.partition().traffic().fetched(read.bytes());
+        }
+    }
 }

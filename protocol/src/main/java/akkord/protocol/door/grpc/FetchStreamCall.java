@@ -87,6 +87,7 @@ final class FetchStreamCall {
             // Each partition gets its turn to be the first, whose batches fill the answer.
             if (goOn.size() > 1) Collections.rotate(goOn, -1);
             FetchResponse response = new FetchRound(all).response();
+            round.countAsSent();
             share.keep(response.getSerializedSize());
             return Pair.create(goOn, response);
         }

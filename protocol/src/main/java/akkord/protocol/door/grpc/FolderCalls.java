@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** What a node says of its folders, and moves between them. */
@@ -110,5 +111,12 @@ final class FolderCalls {
         var why = replica.view().offlineReason();
         if (why != null) throw new RefusedException(why);
         replica.actor().tell(new MoveLog(folder.path()));
+    }
+
+    /** Without their replicas. */
+    List<FolderDescription> disks() {
+        return context.folders().all().stream()
+                .map(folder -> disk(folder).build())
+                .toList();
     }
 }

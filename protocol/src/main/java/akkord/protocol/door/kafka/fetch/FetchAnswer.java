@@ -2,6 +2,7 @@ package akkord.protocol.door.kafka.fetch;
 
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.handler.CurrentLeaders;
+import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.door.kafka.handler.PartitionKey;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -39,6 +40,8 @@ final class FetchAnswer {
         FetchResponseData response = new FetchResponseData().setSessionId(plan.sessionId());
         FetchSession session = plan.session();
         for (FetchRound.Read read : pass.reads()) {
+            if (read.found() instanceof Leaders.Found.Leader leader)
+                leader.partition().traffic().fetched(read.data().records().sizeInBytes());
             boolean news = session == null || read.target().isNews(read.data());
             if (plan.incremental() && !news) continue;
             if (session != null && hasRecords(read.data())) session.toTheEnd(read.target());

@@ -8,6 +8,7 @@ import akkord.protocol.door.kafka.fetch.FetchTerms;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.FollowerAgreement;
 import akkord.protocol.partition.LogAnswer;
 import akkord.protocol.partition.LogReader.EpochEnd;
@@ -221,6 +222,7 @@ final class ReplicaFetchRound {
             if (target.asksAgain()) lookForDamage(slice, target.wanted().fetchOffset(), leader);
             data.setRecords(new SliceRecords(slice));
             bytes += slice.length();
+            leader.partition().traffic().add(TopicTraffic.Count.REPLICATION_BYTES_OUT, slice.length());
             session.uncommitted().add(target);
             if (terms.bytesMin() > 1) read.add(leader);
             return;

@@ -3,6 +3,7 @@ package akkord.protocol.door.kafka.share;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.partition.LogAnswer;
 import akkord.protocol.partition.LogReader.TimestampedOffset;
+import akkord.protocol.partition.LogSlice;
 import akkord.protocol.share.OffsetRange;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareAccess;
@@ -107,6 +108,8 @@ final class ShareReader {
                 leader.ask(() -> AcquiredSlice.read(leader.log(), ranges, end, room, atLeastOneBatch, committed));
         if (answer instanceof LogAnswer.Given<AcquiredSlice> given) {
             AcquiredSlice slice = given.value();
+            LogSlice bytes = slice.slice();
+            leader.partition().traffic().fetched(bytes == null ? 0 : bytes.length());
             giveBack(member, asked.share(), slice.tooMuch());
             keepers.skip(member.id(), asked.share(), slice.missing());
             return new Outcome(Errors.NONE, slice);

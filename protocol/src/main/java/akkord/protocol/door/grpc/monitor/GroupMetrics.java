@@ -1,0 +1,44 @@
+package akkord.protocol.door.grpc.monitor;
+
+import akkord.protocol.grpc.v1.GroupLag;
+import akkord.protocol.grpc.v1.ReadPosition;
+import akkord.protocol.grpc.v1.TopicLag;
+import akkord.protocol.metrics.Family;
+import akkord.protocol.metrics.Metric;
+import akkord.protocol.metrics.Metric.Kind;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The lag of groups, under the names of kafka_exporter where that has one. */
+final class GroupMetrics {
+
+    private record Row(List<String> labels, ReadPosition position) {}
+
+    private GroupMetrics() {}
+
+    static List<Family> of(List<GroupLag> groups) {
+        List<Row> rows = new ArrayList<>();
+        for (GroupLag group : groups)
+            for (TopicLag topic : group.getTopicsList())
+                for (ReadPosition at : topic.getPositionsList())
+                    rows.add(new Row(
+                            List.of(group.getGroup().getName(), at.getTopic(), Integer.toString(at.getPartition())),
+                            at));
+        List<Row> measured =
+                rows.stream().filter(row -> row.position().hasEndOffset()).toList();
+        String[] labels = {"consumergroup", "topic", "partition"};
+        return List.of(
+                Metric.named(Kind.GAUGE, "kafka_consumergroup_members", "Members of a group.", "consumergroup")
+                        .over(groups, group -> List.of(group.getGroup().getName()), GroupLag::getMembers),
+                Metric.named(Kind.GAUGE, "kafka_consumergroup_lag", "Offsets that are kept and not read.", labels)
+                        .over(measured, Row::labels, row -> row.position().getLag()),
+                Metric.named(
+                                Kind.DECIMAL,
+                                "akkord_consumergroup_lag_seconds",
+                                "The age of the first batch that is not read.",
+                                labels)
+                        .over(measured, Row::labels, row -> row.position().getLagMs() / 1e3),
+                Metric.named(Kind.GAUGE, "kafka_consumergroup_current_offset", "The committed offset.", labels)
+                        .over(rows, Row::labels, row -> row.position().getOffset()));
+    }
+}

@@ -1,0 +1,54 @@
+package akkord.protocol.metrics;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What has gone into and out of one topic's replicas on this node. Any thread. */
+public final class TopicTraffic {
+
+    /** For a partition that belongs to no node. */
+    public static final TopicTraffic UNREPORTED = new TopicTraffic();
+
+    /** As in Kafka, a request counts once for each partition in it. */
+    public enum Count {
+        RECORDS_IN,
+        BYTES_IN,
+        BYTES_OUT,
+        REPLICATION_BYTES_IN,
+        REPLICATION_BYTES_OUT,
+        PRODUCES,
+        FAILED_PRODUCES,
+        FETCHES,
+        FAILED_FETCHES
+    }
+
+    private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
+
+    TopicTraffic() {
+        for (Count count : Count.values()) counts.put(count, new LongAdder());
+    }
+
+    public void add(Count count, long more) {
+        adder(count).add(more);
+    }
+
+    /** A client was answered with so many bytes of one partition. */
+    public void fetched(long bytes) {
+        add(Count.FETCHES, 1);
+        if (bytes > 0) add(Count.BYTES_OUT, bytes);
+    }
+
+    public long get(Count count) {
+        return adder(count).sum();
+    }
+
+    void addAll(TopicTraffic other) {
+        other.counts.forEach((count, adder) -> add(count, adder.sum()));
+    }
+
+    private LongAdder adder(Count count) {
+        return Objects.requireNonNull(counts.get(count));
+    }
+}
