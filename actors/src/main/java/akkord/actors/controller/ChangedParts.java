@@ -1,5 +1,6 @@
 package akkord.actors.controller;
 
+import akkord.protocol.security.SecurityChange;
 import java.util.List;
 
 /**
@@ -14,7 +15,24 @@ public record ChangedParts(
         List<Integer> removedNodes,
         List<Integer> nodeConfig,
         List<String> groupConfig,
-        boolean everything) {
+        boolean everything,
+        SecurityChange security) {
+
+    /** Without users, ACLs and quotas. */
+    public ChangedParts(
+            List<String> topics,
+            List<String> deletedTopics,
+            List<Integer> nodes,
+            List<Integer> removedNodes,
+            List<Integer> nodeConfig,
+            List<String> groupConfig,
+            boolean everything) {
+        this(topics, deletedTopics, nodes, removedNodes, nodeConfig, groupConfig, everything, SecurityChange.NONE);
+    }
+
+    static ChangedParts security(SecurityChange change) {
+        return new ChangedParts(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false, change);
+    }
 
     static ChangedParts nothing() {
         return new ChangedParts(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);

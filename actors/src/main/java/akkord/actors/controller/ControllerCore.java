@@ -3,9 +3,14 @@ package akkord.actors.controller;
 import akkord.protocol.controller.ControllerCommand.AllocateProducerIds;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.AlterPartitions;
+import akkord.protocol.controller.ControllerCommand.AlterQuotas;
 import akkord.protocol.controller.ControllerCommand.AlterReassignments;
+import akkord.protocol.controller.ControllerCommand.AlterUsers;
+import akkord.protocol.controller.ControllerCommand.CreateAcls;
+import akkord.protocol.controller.ControllerCommand.CreateFirstUser;
 import akkord.protocol.controller.ControllerCommand.CreatePartitions;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
+import akkord.protocol.controller.ControllerCommand.DeleteAcls;
 import akkord.protocol.controller.ControllerCommand.DeleteTopics;
 import akkord.protocol.controller.ControllerCommand.ElectLeaders;
 import akkord.protocol.controller.ControllerCommand.FindDeletedTopics;
@@ -27,12 +32,18 @@ public final class ControllerCore {
     }
 
     ControllerCore(ControllerRules rules, ReplicaRules replicaRules) {
+        SecurityHandlers security = new SecurityHandlers(rules);
         this.table = List.of(
                 new Row<>(CreateTopics.class, new CreateTopicsHandler(rules)),
                 new Row<>(DeleteTopics.class, new DeleteTopicsHandler(rules)),
                 new Row<>(FindDeletedTopics.class, new FindDeletedTopicsHandler()),
                 new Row<>(CreatePartitions.class, new CreatePartitionsHandler(rules)),
                 new Row<>(AlterConfigs.class, new AlterConfigsHandler(rules)),
+                new Row<>(AlterUsers.class, security::alterUsers),
+                new Row<>(CreateFirstUser.class, security::createFirstUser),
+                new Row<>(CreateAcls.class, security::createAcls),
+                new Row<>(DeleteAcls.class, security::deleteAcls),
+                new Row<>(AlterQuotas.class, security::alterQuotas),
                 new Row<>(RegisterNode.class, new RegisterNodeHandler(rules, replicaRules)),
                 new Row<>(UnregisterNode.class, new UnregisterNodeHandler()),
                 new Row<>(RaiseFeatureLevel.class, new RaiseFeatureLevelHandler()),

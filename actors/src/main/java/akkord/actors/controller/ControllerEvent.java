@@ -5,6 +5,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.SecurityChange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -177,6 +178,18 @@ public sealed interface ControllerEvent extends ControllerPersisted {
         @Override
         public ChangedParts changedParts() {
             return ChangedParts.all();
+        }
+    }
+
+    record SecurityChanged(SecurityChange change) implements ControllerEvent {
+        @Override
+        public ControllerState applyTo(ControllerState state) {
+            return state.withSecurity(change);
+        }
+
+        @Override
+        public ChangedParts changedParts() {
+            return ChangedParts.security(change);
         }
     }
 

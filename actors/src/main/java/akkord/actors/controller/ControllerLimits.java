@@ -11,7 +11,24 @@ public record ControllerLimits(
         int partitionsPerRequestMax,
         int partitionsMax,
         int producerIdsPerBlock,
-        int groupsWithSettingsMax) {
+        int groupsWithSettingsMax,
+        long securityBytesMax) {
+
+    /** With any number of users, ACLs and quotas. */
+    public ControllerLimits(
+            int topicsPerRequestMax,
+            int partitionsPerRequestMax,
+            int partitionsMax,
+            int producerIdsPerBlock,
+            int groupsWithSettingsMax) {
+        this(
+                topicsPerRequestMax,
+                partitionsPerRequestMax,
+                partitionsMax,
+                producerIdsPerBlock,
+                groupsWithSettingsMax,
+                Long.MAX_VALUE);
+    }
 
     /** @param config the block {@code akkord.controller} */
     public static ControllerLimits from(Config config) {
@@ -20,6 +37,7 @@ public record ControllerLimits(
                 config.getInt("partitions-per-request-max"),
                 config.getInt("partitions-max"),
                 config.getInt("producer-ids-per-block"),
-                config.getInt("groups-with-settings-max"));
+                config.getInt("groups-with-settings-max"),
+                config.getBytes("security-bytes-max"));
     }
 }

@@ -6,6 +6,8 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.SecurityChange;
+import akkord.protocol.security.SecurityImage;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +28,7 @@ import java.util.stream.Collectors;
  * @param nextProducerId the first one not given to any node yet
  * @param groupConfig by the group's name; never an empty map inside
  * @param deletedTopics the latest, so that nodes that were away know whose files they need not keep
+ * @param security users, ACLs and quotas
  */
 public record ControllerState(
         long version,
@@ -35,16 +38,40 @@ public record ControllerState(
         Map<Integer, Map<String, String>> nodeConfig,
         long nextProducerId,
         Map<String, Map<String, String>> groupConfig,
-        List<TopicId> deletedTopics)
+        List<TopicId> deletedTopics,
+        SecurityImage security)
         implements ControllerPersisted {
 
     /** Some 24 bytes each in a snapshot. Files of a topic that was deleted before so many others are kept as a stranger's. */
     private static final int DELETED_TOPICS_MAX = 100_000;
 
-    /** An older Akkord kept no settings of groups, and not what was deleted. */
+    /** An older Akkord kept no settings of groups, no users, ACLs or quotas, and not what was deleted. */
     public ControllerState {
         groupConfig = groupConfig == null ? Map.of() : groupConfig;
         deletedTopics = deletedTopics == null ? List.of() : deletedTopics;
+        security = security == null ? SecurityImage.EMPTY : security;
+    }
+
+    /** Without users, ACLs and quotas. */
+    public ControllerState(
+            long version,
+            String clusterId,
+            Map<Integer, NodeImage> nodes,
+            Map<String, TopicImage> topics,
+            Map<Integer, Map<String, String>> nodeConfig,
+            long nextProducerId,
+            Map<String, Map<String, String>> groupConfig,
+            List<TopicId> deletedTopics) {
+        this(
+                version,
+                clusterId,
+                nodes,
+                topics,
+                nodeConfig,
+                nextProducerId,
+                groupConfig,
+                deletedTopics,
+                SecurityImage.EMPTY);
     }
 
     public static final ControllerState EMPTY =
@@ -56,7 +83,7 @@ public record ControllerState(
     }
 
     public MetadataImage image(int controllerNode) {
-        return MetadataImage.of(version, clusterId, controllerNode, nodes, topics, nodeConfig, groupConfig);
+        return MetadataImage.of(version, clusterId, controllerNode, nodes, topics, nodeConfig, groupConfig, security);
     }
 
     /** Ids of the nodes that can lead. */
@@ -92,7 +119,7 @@ public record ControllerState(
 
     ControllerState withClusterId(String id) {
         return new ControllerState(
-                version + 1, id, nodes, topics, nodeConfig, nextProducerId, groupConfig, deletedTopics);
+                version + 1, id, nodes, topics, nodeConfig, nextProducerId, groupConfig, deletedTopics, security);
     }
 
     ControllerState withTopics(Collection<TopicImage> changed) {
@@ -107,7 +134,15 @@ public record ControllerState(
                 .forEach(name -> deleted.add(existingTopic(name).id()));
         List<TopicId> latest = deleted.subList(Math.max(0, deleted.size() - DELETED_TOPICS_MAX), deleted.size());
         return new ControllerState(
-                version + 1, clusterId, nodes, fewer, nodeConfig, nextProducerId, groupConfig, List.copyOf(latest));
+                version + 1,
+                clusterId,
+                nodes,
+                fewer,
+                nodeConfig,
+                nextProducerId,
+                groupConfig,
+                List.copyOf(latest),
+                security);
     }
 
     /** @param partitions changed on top of {@code changed} */
@@ -130,7 +165,8 @@ public record ControllerState(
                 configs(nodeConfig, changedNodeConfig),
                 nextProducerId,
                 configs(groupConfig, changedGroupConfig),
-                deletedTopics);
+                deletedTopics,
+                security);
     }
 
     ControllerState withNode(NodeImage node, List<PartitionChanges> changes) {
@@ -143,22 +179,45 @@ public record ControllerState(
                 nodeConfig,
                 nextProducerId,
                 groupConfig,
-                deletedTopics);
+                deletedTopics,
+                security);
     }
 
     ControllerState withoutNode(int node) {
         Map<Integer, NodeImage> fewer = copy(nodes, map -> map.remove(node));
         return new ControllerState(
-                version + 1, clusterId, fewer, topics, nodeConfig, nextProducerId, groupConfig, deletedTopics);
+                version + 1,
+                clusterId,
+                fewer,
+                topics,
+                nodeConfig,
+                nextProducerId,
+                groupConfig,
+                deletedTopics,
+                security);
     }
 
     ControllerState withPartitions(List<PartitionChanges> changes) {
         return withTopics(changed(changes));
     }
 
+    ControllerState withSecurity(SecurityChange change) {
+        return new ControllerState(
+                version + 1,
+                clusterId,
+                nodes,
+                topics,
+                nodeConfig,
+                nextProducerId,
+                groupConfig,
+                deletedTopics,
+                security.with(change));
+    }
+
     /** Not part of the image, so the version stays. */
     ControllerState withNextProducerId(long next) {
-        return new ControllerState(version, clusterId, nodes, topics, nodeConfig, next, groupConfig, deletedTopics);
+        return new ControllerState(
+                version, clusterId, nodes, topics, nodeConfig, next, groupConfig, deletedTopics, security);
     }
 
     private List<TopicImage> changed(List<PartitionChanges> changes) {

@@ -16,6 +16,8 @@ import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.SecurityChange;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -49,6 +51,8 @@ public final class DecisionEvents {
             added.topics().forEach(topic -> partitionsAdded(topic, before));
         } else if (event instanceof ConfigsChanged changed) {
             configsChanged(changed);
+        } else if (event instanceof ControllerEvent.SecurityChanged changed) {
+            securityChanged(changed.change());
         } else if (event instanceof NodeRegistered registered) {
             nodeRegistered(registered, before);
         } else if (event instanceof NodeStatusChanged changed) {
@@ -107,6 +111,18 @@ public final class DecisionEvents {
                         "config-changed",
                         "settings of group " + group + " changed: " + (settings.isEmpty() ? "none" : settings),
                         Map.of("group", group)));
+    }
+
+    /** Names no resource: who reads the cluster's log need not be allowed to see them. */
+    private void securityChanged(SecurityChange change) {
+        if (!change.users().isEmpty()) tellCount("users-changed", "users changed", change.users());
+        if (!change.addedAcls().isEmpty()) tellCount("acls-changed", "ACLs added", change.addedAcls());
+        if (!change.removedAcls().isEmpty()) tellCount("acls-changed", "ACLs removed", change.removedAcls());
+        if (!change.quotas().isEmpty()) tellCount("quotas-changed", "quotas changed", change.quotas());
+    }
+
+    private void tellCount(String kind, String what, List<?> things) {
+        events.tell(kind, what + ": " + things.size(), Map.of());
     }
 
     private void nodeRegistered(NodeRegistered registered, ControllerState before) {

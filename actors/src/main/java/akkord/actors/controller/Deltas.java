@@ -36,6 +36,7 @@ public final class Deltas {
                 nodes,
                 touched.removedNodes(),
                 Map.copyOf(nodeConfig),
-                Map.copyOf(groupConfig)));
+                Map.copyOf(groupConfig),
+                touched.security()));
     }
 }

@@ -48,6 +48,8 @@ public final class EventParts {
     /** What is not counted by partitions is bounded by the request that asked for it. */
     public static long bytes(ControllerEvent event) {
         long bytes = 200;
+        if (event instanceof ControllerEvent.SecurityChanged changed)
+            bytes += changed.change().estimatedBytes();
         if (event instanceof TopicsCreated created)
             for (TopicImage topic : created.topics()) bytes += ImageBytes.of(topic);
         for (PartitionChanges changes : partitions(event)) bytes += bytes(changes);

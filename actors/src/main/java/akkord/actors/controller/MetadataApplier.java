@@ -56,7 +56,8 @@ public final class MetadataApplier {
                 Collections.unmodifiableMap(topics),
                 Collections.unmodifiableMap(names),
                 configs(image.nodeConfig(), delta.nodeConfig()),
-                configs(image.groupConfig(), delta.groupConfig()));
+                configs(image.groupConfig(), delta.groupConfig()),
+                image.security().with(delta.security()));
     }
 
     private static void forget(@Nullable TopicImage topic, Map<TopicId, String> names) {

@@ -2,6 +2,7 @@ package akkord.protocol.config;
 
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -127,6 +128,26 @@ public sealed interface AllowedValues {
         @Override
         public String phrase() {
             return "that names a topic, or is empty";
+        }
+    }
+
+    /** Separated by semicolons, since the names of certificates have commas. */
+    record Principals() implements AllowedValues {
+        public static List<String> of(String text) {
+            return Arrays.stream(text.split(";", -1))
+                    .map(String::strip)
+                    .filter(name -> !name.isEmpty())
+                    .toList();
+        }
+
+        @Override
+        public boolean allows(Object value) {
+            return of(value.toString()).stream().allMatch(name -> name.indexOf(':') > 0);
+        }
+
+        @Override
+        public String phrase() {
+            return "such as User:alice;User:bob";
         }
     }
 }

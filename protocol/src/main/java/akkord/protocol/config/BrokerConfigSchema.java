@@ -86,6 +86,7 @@ public final class BrokerConfigSchema {
                         BrokerNetworkKeys.ALL,
                         BrokerGroupKeys.ALL,
                         BrokerShareKeys.ALL,
+                        BrokerAuthorizerKeys.ALL,
                         BrokerStreamsKeys.ALL)
                 .flatMap(List::stream)
                 .forEach(key -> table.put(key.name(), key));

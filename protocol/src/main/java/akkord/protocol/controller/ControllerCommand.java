@@ -9,6 +9,11 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.security.Acl;
+import akkord.protocol.security.AclFilter;
+import akkord.protocol.security.QuotaChange;
+import akkord.protocol.security.User;
+import akkord.protocol.security.UserChange;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -214,6 +219,41 @@ public sealed interface ControllerCommand extends ControllerMessage {
 
     /** The ids {@code first} to {@code first + count - 1}. */
     record ProducerIdBlock(long first, int count) implements ControllerMessage {}
+
+    record AlterUsers(List<UserChange> changes, ActorRef<SecurityResults> replyTo)
+            implements Question<SecurityResults> {}
+
+    /** Changes nothing in a cluster that has a user. */
+    record CreateFirstUser(User user, ActorRef<SecurityResults> replyTo) implements Question<SecurityResults> {}
+
+    record CreateAcls(List<Acl> acls, ActorRef<SecurityResults> replyTo) implements Question<SecurityResults> {}
+
+    /** Deletes as many as one answer can name, those that allow first; see {@link SecurityResults#more}. */
+    record DeleteAcls(List<AclFilter> filters, ActorRef<SecurityResults> replyTo)
+            implements Question<SecurityResults> {}
+
+    record AlterQuotas(List<QuotaChange> changes, boolean validateOnly, ActorRef<SecurityResults> replyTo)
+            implements Question<SecurityResults> {}
+
+    /**
+     * One outcome for each thing asked, in its order.
+     *
+     * @param version the metadata version that shows them
+     * @param more further ACLs match: ask again
+     */
+    record SecurityResults(List<SecurityResult> results, long version, boolean more) implements ControllerMessage {
+        /** Of a command and of its answer, as estimated: half of a frame between nodes. */
+        public static final int BYTES_MAX = 128 << 10;
+    }
+
+    /** @param why null when it was done @param deleted the ACLs that a filter has matched */
+    record SecurityResult(@Nullable Refusal why, List<Acl> deleted) {
+        public static final SecurityResult DONE = new SecurityResult(null, List.of());
+
+        public static SecurityResult refused(Refusal why) {
+            return new SecurityResult(why, List.of());
+        }
+    }
 
     /** From now on send {@link MetadataUpdate}s there, beginning with the whole image. */
     record Subscribe(int nodeId, ActorRef<MetadataUpdate> subscriber) implements ControllerCommand {}

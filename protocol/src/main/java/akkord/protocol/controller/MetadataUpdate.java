@@ -3,6 +3,7 @@ package akkord.protocol.controller;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.SecurityChange;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public sealed interface MetadataUpdate extends ControllerMessage {
      * @param topics new or changed, whole @param deletedTopics by name @param nodes new or changed
      * @param nodeConfig new or changed, whole; an empty map: none is set any more
      * @param groupConfig the same, by group; an older Akkord sends none
+     * @param security of users, ACLs and quotas; an older Akkord sends none
      */
     record Delta(
             long version,
@@ -41,11 +43,35 @@ public sealed interface MetadataUpdate extends ControllerMessage {
             List<NodeImage> nodes,
             List<Integer> removedNodes,
             Map<Integer, Map<String, String>> nodeConfig,
-            Map<String, Map<String, String>> groupConfig)
+            Map<String, Map<String, String>> groupConfig,
+            SecurityChange security)
             implements MetadataUpdate {
 
         public Delta {
             groupConfig = groupConfig == null ? Map.of() : groupConfig;
+            security = security == null ? SecurityChange.NONE : security;
+        }
+
+        /** Without users, ACLs and quotas. */
+        public Delta(
+                long version,
+                int controllerNode,
+                List<TopicImage> topics,
+                List<String> deletedTopics,
+                List<NodeImage> nodes,
+                List<Integer> removedNodes,
+                Map<Integer, Map<String, String>> nodeConfig,
+                Map<String, Map<String, String>> groupConfig) {
+            this(
+                    version,
+                    controllerNode,
+                    topics,
+                    deletedTopics,
+                    nodes,
+                    removedNodes,
+                    nodeConfig,
+                    groupConfig,
+                    SecurityChange.NONE);
         }
 
         /** Without settings of groups. */

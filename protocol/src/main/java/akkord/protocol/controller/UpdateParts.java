@@ -8,6 +8,8 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.SecurityChange;
+import akkord.protocol.security.SecurityImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -104,7 +106,8 @@ public final class UpdateParts {
                 nodes,
                 removedNodes,
                 nodeConfig,
-                groupConfig);
+                groupConfig,
+                SecurityChange.join(parts.stream().map(Delta::security).toList()));
     }
 
     private static MetadataImage image(String clusterId, Delta all) {
@@ -113,7 +116,14 @@ public final class UpdateParts {
         Map<String, TopicImage> topics = new HashMap<>();
         all.topics().forEach(topic -> topics.put(topic.name(), topic));
         return MetadataImage.of(
-                all.version(), clusterId, all.controllerNode(), nodes, topics, all.nodeConfig(), all.groupConfig());
+                all.version(),
+                clusterId,
+                all.controllerNode(),
+                nodes,
+                topics,
+                all.nodeConfig(),
+                all.groupConfig(),
+                SecurityImage.of(all.security()));
     }
 
     /** One update on its way into parts. */
@@ -129,6 +139,7 @@ public final class UpdateParts {
         private List<Integer> removedNodes = new ArrayList<>();
         private Map<Integer, Map<String, String>> nodeConfig = new HashMap<>();
         private Map<String, Map<String, String>> groupConfig = new HashMap<>();
+        private final List<SecurityChange> security = new ArrayList<>();
         private long bytes;
 
         Cutting(int partBytesMax) {
@@ -144,7 +155,8 @@ public final class UpdateParts {
                     List.copyOf(image.nodes().values()),
                     List.of(),
                     image.nodeConfig(),
-                    image.groupConfig()));
+                    image.groupConfig(),
+                    image.security().whole()));
         }
 
         void add(Delta delta) {
@@ -163,6 +175,10 @@ public final class UpdateParts {
                 makeRoom(ImageBytes.of(config) + group.length());
                 groupConfig.put(group, config);
             });
+            for (SecurityChange one : delta.security().split()) {
+                makeRoom(one.estimatedBytes());
+                security.add(one);
+            }
             for (String name : delta.deletedTopics()) {
                 makeRoom(10 + name.length());
                 deletedTopics.add(name);
@@ -195,7 +211,16 @@ public final class UpdateParts {
 
         private void finish() {
             finished.add(new Delta(
-                    version, controllerNode, topics, deletedTopics, nodes, removedNodes, nodeConfig, groupConfig));
+                    version,
+                    controllerNode,
+                    topics,
+                    deletedTopics,
+                    nodes,
+                    removedNodes,
+                    nodeConfig,
+                    groupConfig,
+                    SecurityChange.join(security)));
+            security.clear();
             topics = new ArrayList<>();
             deletedTopics = new ArrayList<>();
             nodes = new ArrayList<>();

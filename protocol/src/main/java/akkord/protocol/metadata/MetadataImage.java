@@ -2,6 +2,7 @@ package akkord.protocol.metadata;
 
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.security.SecurityImage;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param topicNames derived from {@code topics}; neither stored nor sent
  * @param nodeConfig dynamic node settings: by node id, and under {@code -1} those of all nodes
  * @param groupConfig settings of single groups, by the group's name; only what was set
+ * @param security users, ACLs and quotas
  */
 public record MetadataImage(
         long version,
@@ -29,9 +31,32 @@ public record MetadataImage(
         Map<String, TopicImage> topics,
         @JsonIgnore Map<TopicId, String> topicNames,
         Map<Integer, Map<String, String>> nodeConfig,
-        Map<String, Map<String, String>> groupConfig) {
+        Map<String, Map<String, String>> groupConfig,
+        SecurityImage security) {
 
     public static final MetadataImage EMPTY = new MetadataImage(0, "", -1, Map.of(), Map.of(), Map.of(), Map.of());
+
+    /** Without users, ACLs and quotas. */
+    public MetadataImage(
+            long version,
+            String clusterId,
+            int controllerNode,
+            Map<Integer, NodeImage> nodes,
+            Map<String, TopicImage> topics,
+            Map<TopicId, String> topicNames,
+            Map<Integer, Map<String, String>> nodeConfig,
+            Map<String, Map<String, String>> groupConfig) {
+        this(
+                version,
+                clusterId,
+                controllerNode,
+                nodes,
+                topics,
+                topicNames,
+                nodeConfig,
+                groupConfig,
+                SecurityImage.EMPTY);
+    }
 
     /** Without settings of groups. */
     public MetadataImage(
@@ -56,10 +81,23 @@ public record MetadataImage(
         return of(version, clusterId, controllerNode, nodes, topics, nodeConfig, Map.of());
     }
 
+    /** As below, without users, ACLs and quotas. */
+    public static MetadataImage of(
+            long version,
+            String clusterId,
+            int controllerNode,
+            Map<Integer, NodeImage> nodes,
+            Map<String, TopicImage> topics,
+            Map<Integer, Map<String, String>> nodeConfig,
+            @Nullable Map<String, Map<String, String>> groupConfig) {
+        return of(version, clusterId, controllerNode, nodes, topics, nodeConfig, groupConfig, null);
+    }
+
     /**
      * The image with {@code topicNames} derived.
      *
      * @param groupConfig null: sent by an older Akkord
+     * @param security the same
      */
     @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
     public static MetadataImage of(
@@ -69,7 +107,8 @@ public record MetadataImage(
             Map<Integer, NodeImage> nodes,
             Map<String, TopicImage> topics,
             Map<Integer, Map<String, String>> nodeConfig,
-            @Nullable Map<String, Map<String, String>> groupConfig) {
+            @Nullable Map<String, Map<String, String>> groupConfig,
+            @Nullable SecurityImage security) {
         Map<TopicId, String> names = new HashMap<>();
         topics.values().forEach(topic -> names.put(topic.id(), topic.name()));
         return new MetadataImage(
@@ -80,7 +119,13 @@ public record MetadataImage(
                 topics,
                 names,
                 nodeConfig,
-                groupConfig == null ? Map.of() : groupConfig);
+                groupConfig == null ? Map.of() : groupConfig,
+                security == null ? SecurityImage.EMPTY : security);
+    }
+
+    public MetadataImage withSecurity(SecurityImage other) {
+        return new MetadataImage(
+                version, clusterId, controllerNode, nodes, topics, topicNames, nodeConfig, groupConfig, other);
     }
 
     /** What was set of the group itself. */

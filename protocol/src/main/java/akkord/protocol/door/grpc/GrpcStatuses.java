@@ -30,11 +30,15 @@ final class GrpcStatuses {
                     UNKNOWN_TOPIC_ID,
                     BROKER_ID_NOT_REGISTERED,
                     GROUP_ID_NOT_FOUND,
+                    RESOURCE_NOT_FOUND,
                     TRANSACTIONAL_ID_NOT_FOUND -> Status.Code.NOT_FOUND;
             case TOPIC_ALREADY_EXISTS, DUPLICATE_BROKER_REGISTRATION -> Status.Code.ALREADY_EXISTS;
             case OFFSET_OUT_OF_RANGE -> Status.Code.OUT_OF_RANGE;
-            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, GROUP_MAX_SIZE_REACHED, SHARE_SESSION_LIMIT_REACHED ->
-                Status.Code.RESOURCE_EXHAUSTED;
+            case MESSAGE_TOO_LARGE,
+                    RECORD_LIST_TOO_LARGE,
+                    GROUP_MAX_SIZE_REACHED,
+                    THROTTLING_QUOTA_EXCEEDED,
+                    SHARE_SESSION_LIMIT_REACHED -> Status.Code.RESOURCE_EXHAUSTED;
             case CORRUPT_MESSAGE -> Status.Code.DATA_LOSS;
             case REQUEST_TIMED_OUT -> Status.Code.DEADLINE_EXCEEDED;
             case INVALID_TOPIC_EXCEPTION,
@@ -47,6 +51,9 @@ final class GrpcStatuses {
                     INVALID_REQUEST,
                     INVALID_RECORD,
                     INVALID_GROUP_ID,
+                    DUPLICATE_RESOURCE,
+                    UNACCEPTABLE_CREDENTIAL,
+                    UNSUPPORTED_SASL_MECHANISM,
                     INVALID_SESSION_TIMEOUT,
                     INVALID_TRANSACTION_TIMEOUT,
                     STREAMS_INVALID_TOPOLOGY,
@@ -56,6 +63,7 @@ final class GrpcStatuses {
                     UNSUPPORTED_COMPRESSION_TYPE,
                     UNSUPPORTED_FOR_MESSAGE_FORMAT -> Status.Code.INVALID_ARGUMENT;
             case POLICY_VIOLATION,
+                    SECURITY_DISABLED,
                     ILLEGAL_GENERATION,
                     INCONSISTENT_GROUP_PROTOCOL,
                     UNKNOWN_MEMBER_ID,
@@ -104,6 +112,10 @@ final class GrpcStatuses {
                     PREFERRED_LEADER_NOT_AVAILABLE,
                     ELIGIBLE_LEADERS_NOT_AVAILABLE,
                     UNSTABLE_OFFSET_COMMIT -> Status.Code.UNAVAILABLE;
+            case TOPIC_AUTHORIZATION_FAILED,
+                    GROUP_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED,
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> Status.Code.PERMISSION_DENIED;
             case TRANSACTION_ABORTABLE -> Status.Code.ABORTED;
             case UNKNOWN_SERVER_ERROR -> Status.Code.INTERNAL;
         };

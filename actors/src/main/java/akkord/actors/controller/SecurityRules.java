@@ -1,0 +1,115 @@
+package akkord.actors.controller;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.security.Acl;
+import akkord.protocol.security.ClientQuota;
+import akkord.protocol.security.Hosts;
+import akkord.protocol.security.QuotaChange;
+import akkord.protocol.security.QuotaEntity;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourcePattern;
+import akkord.protocol.security.ResourceType;
+import akkord.protocol.security.ScramCredential;
+import akkord.protocol.security.ScramMechanism;
+import akkord.protocol.security.User;
+import akkord.protocol.security.UserChange;
+import java.net.InetAddress;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a user, an ACL and a quota must be like. Each method throws {@link RefusedException}, with the code that Kafka has for it. */
+final class SecurityRules {
+    private SecurityRules() {}
+
+    static User changed(@Nullable User before, UserChange change) {
+        if (change.name().isEmpty())
+            throw new RefusedException(ErrorCode.UNACCEPTABLE_CREDENTIAL, "a user's name must not be empty");
+        long mechanisms = Stream.concat(
+                        change.remove().stream(), change.set().stream().map(ScramCredential::mechanism))
+                .distinct()
+                .count();
+        if (mechanisms < change.remove().size() + (long) change.set().size())
+            throw new RefusedException(
+                    ErrorCode.DUPLICATE_RESOURCE, "a credential cannot be changed twice in one request");
+        Map<ScramMechanism, ScramCredential> credentials = new EnumMap<>(ScramMechanism.class);
+        if (before != null)
+            before.credentials().forEach(credential -> credentials.put(credential.mechanism(), credential));
+        for (ScramMechanism mechanism : change.remove())
+            if (credentials.remove(mechanism) == null)
+                throw new RefusedException(
+                        ErrorCode.RESOURCE_NOT_FOUND,
+                        "user " + change.name() + " has no credential for " + mechanism.saslName());
+        for (ScramCredential credential : change.set()) {
+            check(credential);
+            credentials.put(credential.mechanism(), credential);
+        }
+        return new User(change.name(), List.copyOf(credentials.values()));
+    }
+
+    private static void check(ScramCredential credential) {
+        int iterations = credential.iterations();
+        if (iterations < ScramMechanism.ITERATIONS_MIN || iterations > ScramMechanism.ITERATIONS_MAX)
+            throw new RefusedException(
+                    ErrorCode.UNACCEPTABLE_CREDENTIAL,
+                    "iterations are " + iterations + ", expected " + ScramMechanism.ITERATIONS_MIN + " to "
+                            + ScramMechanism.ITERATIONS_MAX);
+        if (credential.salt().length == 0)
+            throw new RefusedException(ErrorCode.UNACCEPTABLE_CREDENTIAL, "the salt must not be empty");
+    }
+
+    static void check(Acl acl) {
+        ResourcePattern pattern = acl.pattern();
+        if (pattern.name().isEmpty()) throw invalid("an ACL's resource needs a name; * stands for all");
+        if (pattern.type() == ResourceType.CLUSTER && !pattern.name().equals(Resource.CLUSTER.name()))
+            throw invalid("the cluster is called " + Resource.CLUSTER.name() + " in ACLs");
+        if (acl.principal().indexOf(':') < 0)
+            throw invalid("the principal is \"" + acl.principal() + "\", expected type and name, as in User:alice");
+        if (acl.host().isEmpty() || (acl.host().contains("/") && !Hosts.isNetwork(acl.host())))
+            throw invalid(
+                    "the host is \"" + acl.host() + "\", expected *, an IP address or a network such as 10.0.0.0/8");
+    }
+
+    /** With its address in the one spelling that connections are looked up by. */
+    static QuotaEntity checked(QuotaEntity entity) {
+        QuotaEntity.Name ip = entity.ip();
+        if ((ip == null) == (entity.user() == null && entity.clientId() == null))
+            throw invalid("a quota is for a user, a client-id or both, or else for an ip");
+        if (ip == null || ip.text() == null) return entity;
+        InetAddress address = Hosts.address(ip.text());
+        if (address == null) throw invalid("\"" + ip + "\" is not an IP address");
+        return new QuotaEntity(null, null, new QuotaEntity.Name(address.getHostAddress()));
+    }
+
+    static ClientQuota changed(ClientQuota before, QuotaChange change) {
+        Map<QuotaKind, Double> limits = new HashMap<>(before.limits());
+        change.remove().forEach(limits::remove);
+        change.set().forEach((kind, limit) -> {
+            if (change.remove().contains(kind)) throw invalid(kind.key() + " is both set and removed");
+            check(before.entity(), kind, limit);
+            limits.put(kind, limit);
+        });
+        return new ClientQuota(before.entity(), Map.copyOf(limits));
+    }
+
+    private static void check(QuotaEntity entity, QuotaKind kind, double limit) {
+        boolean ofAddresses = kind == QuotaKind.CONNECTION_CREATION_RATE;
+        if (ofAddresses != (entity.ip() != null))
+            throw invalid(kind.key() + " is a quota for " + (ofAddresses ? "an ip" : "a user or client-id"));
+        double most = ofAddresses ? Integer.MAX_VALUE : (double) Long.MAX_VALUE;
+        if (!(limit > 0 && limit <= most))
+            throw invalid(kind.key() + " is " + limit + ", expected more than 0 and at most " + (long) most);
+        boolean fractional = kind == QuotaKind.REQUEST_PERCENTAGE || kind == QuotaKind.CONTROLLER_MUTATION_RATE;
+        if (!fractional && limit != Math.rint(limit))
+            throw invalid(kind.key() + " is " + limit + ", expected a whole number");
+    }
+
+    private static RefusedException invalid(String why) {
+        return new RefusedException(ErrorCode.INVALID_REQUEST, why);
+    }
+}

@@ -1,0 +1,30 @@
+package akkord.protocol.security;
+
+/**
+ * One rule: a principal, coming from a host, is allowed or denied an operation on some resources.
+ *
+ * @param principal {@code User:alice}, or {@code User:*} for everybody
+ * @param host an IP address, a network such as {@code 10.0.0.0/8}, or {@code *}
+ */
+public record Acl(ResourcePattern pattern, String principal, String host, Operation operation, Permission permission) {
+    public static final String EVERYBODY = "User:*";
+    public static final String ANY_HOST = "*";
+
+    /** A denial counts before whatever allows. */
+    public enum Permission {
+        ALLOW,
+        DENY
+    }
+
+    /** Whether this rule says something about {@code wanted}. */
+    public boolean covers(Operation wanted) {
+        return operation == wanted
+                || operation == Operation.ALL
+                || (permission == Permission.ALLOW && operation.implies(wanted));
+    }
+
+    /** Sent or stored; rather too many. */
+    public long estimatedBytes() {
+        return 130 + 3L * (pattern.name().length() + principal.length() + host.length());
+    }
+}

@@ -1,0 +1,68 @@
+package akkord.protocol.security;
+
+import java.util.List;
+
+/**
+ * A caller whom ACLs apply to, and the rules by which they do (those of Kafka's StandardAuthorizer, KIP-801). Pure, and may be
+ * sent and stored: a group's coordinator judges by it what a member's regular expression may find.
+ *
+ * @param host an IP address
+ * @param allowedWithoutAcls {@code allow.everyone.if.no.acl.found}, at the node that the caller has come to
+ */
+public record AclSubject(String principal, String host, boolean allowedWithoutAcls) {
+    /** Ends a name that no literal pattern has. */
+    private static final String UNNAMED = "\0";
+
+    /** No ACL of the resource denies it, and one allows it. */
+    public boolean may(Operation operation, Resource resource, Acls acls) {
+        List<ResourcePattern> patterns = acls.patternsOf(resource);
+        if (patterns.isEmpty()) return allowedWithoutAcls;
+        boolean allowed = false;
+        for (ResourcePattern pattern : patterns) {
+            if (has(Acl.Permission.DENY, operation, pattern, acls)) return false;
+            allowed = allowed || has(Acl.Permission.ALLOW, operation, pattern, acls);
+        }
+        return allowed;
+    }
+
+    /** Whether there can be a resource of the type on which it may (KIP-679). Looks at every pattern. */
+    public boolean mayOnAny(Operation operation, ResourceType type, Acls acls) {
+        return may(operation, new Resource(type, UNNAMED), acls)
+                || acls.patterns().stream()
+                        .filter(pattern ->
+                                pattern.type() == type && has(Acl.Permission.ALLOW, operation, pattern, acls))
+                        .map(pattern -> pattern.prefixed() ? pattern.name() + UNNAMED : pattern.name())
+                        .anyMatch(name -> may(operation, new Resource(type, name), acls));
+    }
+
+    /** Its rights as long as the ACLs are these, without audit lines. */
+    public Rights under(Acls acls) {
+        return new Rights() {
+            @Override
+            public boolean allows(Operation operation, Resource resource) {
+                return may(operation, resource, acls);
+            }
+
+            @Override
+            public boolean allowsAny(Operation operation, ResourceType type) {
+                return mayOnAny(operation, type, acls);
+            }
+
+            @Override
+            public AclSubject subject() {
+                return AclSubject.this;
+            }
+        };
+    }
+
+    private boolean has(Acl.Permission permission, Operation operation, ResourcePattern pattern, Acls acls) {
+        return has(permission, operation, acls.of(pattern, principal))
+                || has(permission, operation, acls.of(pattern, Acl.EVERYBODY));
+    }
+
+    private boolean has(Acl.Permission permission, Operation operation, List<Acl> acls) {
+        for (Acl acl : acls)
+            if (acl.permission() == permission && acl.covers(operation) && Hosts.covers(acl.host(), host)) return true;
+        return false;
+    }
+}

@@ -1,0 +1,37 @@
+package akkord.protocol.security;
+
+import java.net.InetAddress;
+
+/**
+ * Who has sent a request.
+ *
+ * @param principal type and name, as ACLs have it: {@code User:alice}
+ * @param address where the connection comes from
+ * @param node it has proved to be a node of this cluster, to which no ACL and no quota applies
+ */
+public record Caller(String principal, InetAddress address, boolean node) {
+    public static final String USER_PREFIX = "User:";
+    public static final String ANONYMOUS = USER_PREFIX + "ANONYMOUS";
+
+    public static Caller user(String name, InetAddress address) {
+        return new Caller(USER_PREFIX + name, address, false);
+    }
+
+    /** At a listener without authentication. */
+    public static Caller anonymous(InetAddress address) {
+        return new Caller(ANONYMOUS, address, false);
+    }
+
+    public static Caller node(InetAddress address) {
+        return new Caller("Node:akkord", address, true);
+    }
+
+    /** The principal without its type: the user that quotas name. */
+    public String name() {
+        return principal.substring(principal.indexOf(':') + 1);
+    }
+
+    public String host() {
+        return address.getHostAddress();
+    }
+}

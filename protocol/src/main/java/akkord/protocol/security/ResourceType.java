@@ -1,0 +1,51 @@
+package akkord.protocol.security;
+
+import static akkord.protocol.security.Operation.ALTER;
+import static akkord.protocol.security.Operation.ALTER_CONFIGS;
+import static akkord.protocol.security.Operation.CLUSTER_ACTION;
+import static akkord.protocol.security.Operation.CREATE;
+import static akkord.protocol.security.Operation.DELETE;
+import static akkord.protocol.security.Operation.DESCRIBE;
+import static akkord.protocol.security.Operation.DESCRIBE_CONFIGS;
+import static akkord.protocol.security.Operation.IDEMPOTENT_WRITE;
+import static akkord.protocol.security.Operation.READ;
+import static akkord.protocol.security.Operation.TWO_PHASE_COMMIT;
+import static akkord.protocol.security.Operation.WRITE;
+
+import akkord.protocol.domain.ErrorCode;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** The kinds of things that ACLs are about, with Kafka's names. */
+public enum ResourceType {
+    TOPIC,
+    GROUP,
+    CLUSTER,
+    TRANSACTIONAL_ID,
+    /** This and {@link #USER} are kept so that a Kafka cluster's ACLs can be copied; no request asks for them. */
+    DELEGATION_TOKEN,
+    USER;
+
+    /** What can be done with one. */
+    public Set<Operation> operations() {
+        return switch (this) {
+            case TOPIC -> EnumSet.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+            case GROUP -> EnumSet.of(READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+            case CLUSTER ->
+                EnumSet.of(CREATE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE);
+            case TRANSACTIONAL_ID -> EnumSet.of(WRITE, DESCRIBE, TWO_PHASE_COMMIT);
+            case DELEGATION_TOKEN -> EnumSet.of(DESCRIBE);
+            case USER -> EnumSet.of(Operation.CREATE_TOKENS, Operation.DESCRIBE_TOKENS);
+        };
+    }
+
+    /** The error for a caller who lacks a right on one. */
+    public ErrorCode error() {
+        return switch (this) {
+            case TOPIC -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+            case GROUP -> ErrorCode.GROUP_AUTHORIZATION_FAILED;
+            case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+            case CLUSTER, DELEGATION_TOKEN, USER -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+        };
+    }
+}

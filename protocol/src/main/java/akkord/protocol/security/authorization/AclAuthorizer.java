@@ -1,0 +1,100 @@
+package akkord.protocol.security.authorization;
+
+import akkord.protocol.config.AllowedValues;
+import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.security.AclSubject;
+import akkord.protocol.security.Acls;
+import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourceType;
+import akkord.protocol.security.Rights;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Decides by super users and the ACLs in this node's newest image. Keeps no state of its own. */
+public final class AclAuthorizer implements Authorizer {
+    private final Set<String> superUsers;
+    private final boolean allowedWithoutAcls;
+    private final Supplier<Acls> acls;
+
+    AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls) {
+        this.superUsers = Set.copyOf(AllowedValues.Principals.of(text(settings, "super.users")));
+        this.allowedWithoutAcls = settings.flag("allow.everyone.if.no.acl.found");
+        this.acls = acls;
+    }
+
+    /** {@link Authorizer#NONE} unless {@code authorizer.class.name} is set. */
+    public static Authorizer of(BrokerSettings settings, MetadataCache metadata) {
+        return isEnabledBy(settings)
+                ? new AclAuthorizer(settings, () -> metadata.image().security().acls())
+                : NONE;
+    }
+
+    public static boolean isEnabledBy(BrokerSettings settings) {
+        return !text(settings, "authorizer.class.name").isBlank();
+    }
+
+    private static String text(BrokerSettings settings, String name) {
+        return Objects.requireNonNullElse(settings.text(name), "");
+    }
+
+    @Override
+    public Rights rights(Caller caller, String request) {
+        return caller.node() ? Rights.ALL : new CallerRights(caller, request);
+    }
+
+    private record Verdict(Acls acls, Operation operation, Resource resource, boolean allowed) {
+        @SuppressWarnings("ReferenceEquality") // unchanged ACLs are the same object
+        boolean answers(Acls now, Operation wanted, Resource on) {
+            return acls == now && operation == wanted && resource.equals(on);
+        }
+    }
+
+    private final class CallerRights implements Rights {
+        private final Caller caller;
+        private final String request;
+        private final @Nullable AclSubject subject;
+
+        /** The partitions of a topic follow each other in a request: they share one decision and one audit line. */
+        private volatile @Nullable Verdict latest;
+
+        CallerRights(Caller caller, String request) {
+            this.caller = caller;
+            this.request = request;
+            this.subject = superUsers.contains(caller.principal())
+                    ? null
+                    : new AclSubject(caller.principal(), caller.host(), allowedWithoutAcls);
+        }
+
+        @Override
+        public boolean allows(Operation operation, Resource resource) {
+            return subject == null || subject.may(operation, resource, acls.get());
+        }
+
+        @Override
+        public boolean allowsAny(Operation operation, ResourceType type) {
+            return subject == null || subject.mayOnAny(operation, type, acls.get());
+        }
+
+        @Override
+        public boolean authorize(Operation operation, Resource resource) {
+            Acls now = acls.get();
+            Verdict known = latest;
+            if (known != null && known.answers(now, operation, resource)) return known.allowed();
+            boolean allowed = subject == null || subject.may(operation, resource, now);
+            latest = new Verdict(now, operation, resource, allowed);
+            AuditLog.write(caller, request, operation, resource, allowed);
+            return allowed;
+        }
+
+        @Override
+        public @Nullable AclSubject subject() {
+            return subject;
+        }
+    }
+}
