@@ -57,6 +57,7 @@ public final class RunningNode implements AutoCloseable {
     private final int clusterPort;
     private final int counterPort;
     private final boolean isOneOfSeveral;
+    private Path checkout = Akkord.home();
     private Process process;
     private CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
@@ -123,6 +124,12 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
+    /** From its next start on it runs the build in that checkout. */
+    RunningNode builtIn(Path other) {
+        checkout = other;
+        return this;
+    }
+
     /** Starts it again, where it was, and waits until it serves. */
     RunningNode restart() {
         begin();
@@ -136,6 +143,7 @@ public final class RunningNode implements AutoCloseable {
             List<String> command = startCommand(nodeId);
             command.addAll(List.of(more));
             ProcessBuilder builder = Akkord.command(command).redirectErrorStream(true);
+            builder.command().set(0, checkout.resolve("bin/akkord").toString());
             builder.command().addAll(0, within);
             // several on one machine must fit beside each other
             if (isOneOfSeveral) builder.environment().put("AKKORD_HEAP", CLUSTERED_HEAP);

@@ -1,0 +1,84 @@
+package akkord.system;
+
+import static akkord.system.ClusterContents.PATIENCE;
+import static akkord.system.ClusterContents.POLL;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Writes what {@link ReleasedDataTest} opens: a data folder of the released build, and what that build itself read from it. No test:
+ * only {@code src/test/resources/released/make} runs it.
+ */
+class ReleasedDataMaker {
+
+    /** So that there are snapshots of each kind, and events behind them. */
+    static final String[] OPTIONS = {
+        "-Dakkord.journal.snapshot-entries=60",
+        "-Dakkord.controller.snapshot-every=10",
+        "-Dakkord.group.directory-snapshot-every=2",
+        "-Dakkord.share.snapshot-every=2",
+        "-Dbroker.group.initial.rebalance.delay.ms=0"
+    };
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stopped", "killed"})
+    void write(String ending, @TempDir Path folder) throws Exception {
+        try (RunningNode node = RunningNode.of(1, folder.resolve("data"), OPTIONS)
+                        .builtIn(ReleasedBuild.home())
+                        .restart();
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            new SampleData(cluster, "").write();
+            for (String protocol : List.of("classic", "consumer")) leaveAMember(cluster, protocol);
+            if (ending.equals("killed")) node.kill9();
+            else node.stop();
+            forgetTheMachine(node.data());
+            pack(node.data(), ReleasedDataTest.RESOURCES.resolve(ending + ".zip"));
+            // read after a start: a killed 0.1.0 forgets that records were deleted inside a segment
+            node.restart();
+            Files.write(ReleasedDataTest.RESOURCES.resolve(ending + ".txt"), cluster.all());
+        }
+    }
+
+    /** A static member stays in its group when it closes. */
+    private static void leaveAMember(ClusterContents cluster, String protocol) {
+        try (KafkaConsumer<String, String> member =
+                cluster.consumer("group.id", protocol, "group.protocol", protocol, "group.instance.id", "static")) {
+            member.subscribe(List.of("trimmed"));
+            Eventually.holds(
+                    "the member reads", PATIENCE, () -> !member.poll(POLL).isEmpty());
+        }
+    }
+
+    private static void forgetTheMachine(Path data) throws IOException {
+        Path life = data.resolve("life.properties");
+        Files.writeString(life, Files.readString(life).replaceAll("(?m)^boot=.*$", "boot=another"));
+        Files.deleteIfExists(data.resolve(".lock"));
+    }
+
+    private static void pack(Path data, Path archive) throws IOException {
+        try (Stream<Path> files = Files.walk(data);
+                ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+            // the journal's lock names a process and its host
+            for (Path file : files.filter(each -> Files.isRegularFile(each) && !each.endsWith("in_use.lock"))
+                    .sorted()
+                    .toList()) {
+                byte[] bytes = Files.readAllBytes(file);
+                assertThat(new String(bytes, UTF_8)).as("%s", file).doesNotContain(data.toString());
+                zip.putNextEntry(new ZipEntry(data.relativize(file).toString()));
+                zip.write(bytes);
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package akkord.system;
+
+import static akkord.system.ClusterContents.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Data folders that the released build has written open whole; see {@link ReleasedDataMaker}. */
+@Execution(ExecutionMode.CONCURRENT)
+class ReleasedDataTest {
+
+    static final Path RESOURCES = Akkord.home().resolve("src/test/resources/released");
+
+    /** The folders grow older, and their groups must not expire. */
+    private static final String KEEP_OFFSETS = "-Dbroker.offsets.retention.minutes=" + Integer.MAX_VALUE;
+
+    /** Whatever is not held back by the feature level happens at once. */
+    private static final String[] OPTIONS = Stream.concat(
+                    Stream.of(ReleasedDataMaker.OPTIONS), Stream.of(KEEP_OFFSETS, "-Dbroker.log.cleaner.backoff.ms=50"))
+            .toArray(String[]::new);
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stopped", "killed"})
+    void everythingIsThereAndNewerFormsWaitForTheUpgrade(String ending) throws Exception {
+        try (RunningNode node = RunningNode.start(unpacked(ending), OPTIONS);
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            assertThat(cluster.all()).containsExactlyElementsOf(Files.readAllLines(RESOURCES.resolve(ending + ".txt")));
+            assertThat(new SampleData(cluster, "").work(job -> AcknowledgeType.ACCEPT))
+                    .isEqualTo(SampleData.JOBS_LEFT);
+            byte[] line = "more\n".getBytes(UTF_8);
+            node.run(line, "produce", "jobs", "--transactional").refused("akkord cluster upgrade");
+            assertThat(node.run("cluster", "upgrade", "--dry-run").succeeded().out())
+                    .contains("can go from feature level 1");
+            assertThat(node.data().resolve("node.properties")).content().contains("format=1");
+
+            assertThat(node.run("cluster", "upgrade").succeeded().out())
+                    .contains("went from feature level 1", "compaction");
+
+            node.run(line, "produce", "jobs", "--transactional").succeeded();
+            Eventually.holds(
+                    "the log goes on", PATIENCE, () -> cluster.values("jobs").indexOf("more") == 10);
+            Eventually.holds(
+                    "it is compacted", PATIENCE, () -> cluster.values("latest").size() < 12);
+            node.run("cluster", "upgrade", "--level=1").refused("cannot be lowered");
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void theReleasedBuildOpensWhatThisOneHasAddedBeforeTheUpgrade() throws Exception {
+        Path released = ReleasedBuild.home();
+        try (RunningNode node = RunningNode.of(1, unpacked("stopped"), OPTIONS)
+                        .begin("-Dakkord.journal.forget-interval=100ms", "-Dakkord.snapshot-store.part-bytes=1KiB");
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            node.awaitReady();
+            SampleData added = new SampleData(cluster, "-added");
+            added.write();
+            List<String> before = cluster.all();
+
+            node.stop().builtIn(released).restart();
+
+            assertThat(cluster.all()).containsExactlyElementsOf(before);
+            assertThat(added.work(job -> AcknowledgeType.ACCEPT)).isEqualTo(SampleData.JOBS_LEFT);
+        }
+    }
+
+    private Path unpacked(String ending) throws IOException {
+        Path data = folder.resolve("data");
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(RESOURCES.resolve(ending + ".zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = data.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+        return data;
+    }
+}
