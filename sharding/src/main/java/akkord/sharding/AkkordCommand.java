@@ -7,6 +7,8 @@ import akkord.sharding.cli.ProduceCommand;
 import akkord.sharding.cli.QueryCommand;
 import akkord.sharding.cli.TopicCommand;
 import akkord.sharding.cli.TransactionCommand;
+import akkord.sharding.cli.backup.BackupCommand;
+import akkord.sharding.cli.backup.RestoreCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,6 +39,8 @@ public final class AkkordCommand implements Runnable {
             GroupCommand.class,
             TransactionCommand.class,
             ClusterCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             CompletionCommand.class,
             RehearseCommand.class);
 

@@ -158,7 +158,7 @@ public final class Compactor implements AutoCloseable {
     private void compact(Due due) {
         LogCompaction log = due.log();
         try {
-            CompactionResult result = log.run(new Turns(due.handle()), means());
+            CompactionResult result = log.run(new Turns(due.handle(), allowed), means());
             if (result == null) restFor(log);
             else
                 LOG.atDebug()
@@ -238,11 +238,12 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    private record Turns(PartitionHandle handle) implements LogCompaction.Owner {
+    private record Turns(PartitionHandle handle, BooleanSupplier allowed) implements LogCompaction.Owner {
 
         @Override
         public <T> T inTurn(Step<T> step) throws IOException {
-            LogTurn<T> turn = new LogTurn<>(step);
+            // a pass that was allowed a moment ago must not begin with what has been written since it no longer is
+            LogTurn<T> turn = new LogTurn<>(stable -> step.run(allowed.getAsBoolean() ? stable : 0));
             handle.tell(new OwnMessage.Background(turn));
             return turn.await();
         }

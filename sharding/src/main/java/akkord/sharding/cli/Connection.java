@@ -12,7 +12,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The options that say which node to talk to, the same on every client command. */
 @Command
-final class Connection {
+public final class Connection {
 
     /** Creating or deleting a topic with thousands of partitions takes a while. */
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(60);
@@ -28,7 +28,7 @@ final class Connection {
     private final List<ServerAddress> servers = new ArrayList<>();
 
     /** A new connection to that node, or to the first of them that answers. */
-    AkkordClient open() throws InterruptedException {
+    public AkkordClient open() throws InterruptedException {
         return servers.size() == 1 ? open(servers.get(0)) : servers().any();
     }
 
@@ -37,7 +37,7 @@ final class Connection {
     }
 
     /** The same to another one. */
-    static AkkordClient open(ServerAddress other) {
+    public static AkkordClient open(ServerAddress other) {
         return new AkkordClient(other, ANSWER_WITHIN);
     }
 

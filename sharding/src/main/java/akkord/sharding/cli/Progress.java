@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 
 /** One line on the terminal that tells how far long work has come; nothing when nobody looks. */
-final class Progress {
+public final class Progress {
 
     private static final long EVERY_NANOS = 500_000_000;
     private static final String CLEAR_LINE = "\r\033[K";
@@ -17,12 +17,12 @@ final class Progress {
     private long bytes;
     private boolean dirty;
 
-    Progress(PrintWriter terminal, boolean shown) {
+    public Progress(PrintWriter terminal, boolean shown) {
         this.terminal = terminal;
         this.shown = shown;
     }
 
-    void add(long moreRecords, long moreBytes) {
+    public void add(long moreRecords, long moreBytes) {
         records += moreRecords;
         bytes += moreBytes;
         if (!shown) return;
@@ -44,7 +44,7 @@ final class Progress {
     }
 
     /** Takes the line away, so that what is printed next stands alone. */
-    void end() {
+    public void end() {
         if (!dirty) return;
         terminal.print(CLEAR_LINE);
         terminal.flush();

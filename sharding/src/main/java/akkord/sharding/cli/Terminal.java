@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** What is at the other end of the standard streams: somebody who looks, a pipe, a file. */
-final class Terminal {
+public final class Terminal {
 
     static final int OUTPUT = 1;
     private static final int ERROR = 2;
@@ -17,7 +17,7 @@ final class Terminal {
         return isTerminal(OUTPUT);
     }
 
-    static boolean isStandardError() {
+    public static boolean isStandardError() {
         return isTerminal(ERROR);
     }
 

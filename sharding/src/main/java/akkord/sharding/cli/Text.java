@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.util.Locale;
 
 /** Numbers as people read them. */
-final class Text {
+public final class Text {
 
     private static final double MIB = 1 << 20;
 
     private Text() {}
 
     /** {@code 1 record}, {@code 2 records}. */
-    static String count(long count, String noun) {
+    public static String count(long count, String noun) {
         return count(count, noun, noun + "s");
     }
 
-    static String count(long count, String noun, String nouns) {
+    public static String count(long count, String noun, String nouns) {
         return grouped(count) + " " + (count == 1 ? noun : nouns);
     }
 
@@ -31,7 +31,7 @@ final class Text {
     }
 
     /** {@code 512 B}, {@code 1.5 KiB}, {@code 3.0 GiB}. */
-    static String size(long bytes) {
+    public static String size(long bytes) {
         if (bytes < 1024) return bytes + " B";
         double value = bytes;
         int unit = -1;

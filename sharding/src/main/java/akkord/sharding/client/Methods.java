@@ -180,8 +180,7 @@ public final class Methods {
 
     private Methods() {}
 
-    private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(
-            String name, Q request, R response) {
+    static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(String name, Q request, R response) {
         return method(MethodType.UNARY, name, request, response);
     }
 

@@ -10,6 +10,7 @@ import akkord.actors.partition.Compactor;
 import akkord.actors.partition.LogHousekeeping;
 import akkord.actors.partition.Partition;
 import akkord.actors.partition.PartitionContext;
+import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
@@ -78,7 +79,10 @@ final class PartitionPlane {
                         Duration.ofMillis(context.brokerSettings().now().retentionCheckIntervalMillis())),
                 TopicBudgets.NAME,
                 Partition.dispatcher());
-        Compactor compactor = Compactor.start(context, () -> cache.image().allows(Feature.COMPACTION));
+        Compactor compactor = Compactor.start(
+                context,
+                () -> cache.image().allows(Feature.COMPACTION)
+                        && BackupHolds.of(system).allowCompaction());
         return new PartitionPlane(settings, context, reconciliation, compactor);
     }
 

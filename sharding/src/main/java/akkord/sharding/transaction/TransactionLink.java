@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.RecipientRef;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.ListParts;
 import akkord.protocol.domain.Refusal;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Asks coordinators of transactional ids through their shards, wherever those are. Any thread. */
 public final class TransactionLink implements TransactionAccess {
@@ -71,7 +73,9 @@ public final class TransactionLink implements TransactionAccess {
         Optional<Refusal> tooEarly =
                 Feature.TRANSACTIONS.refusalAt(metadata.image().featureLevel());
         if (tooEarly.isPresent()) return CompletableFuture.failedFuture(new RefusedException(tooEarly.get()));
-        return asks.ask(() -> coordinator(transactionalId), atMost, command);
+        Supplier<CompletionStage<R>> request = () -> asks.ask(() -> coordinator(transactionalId), atMost, command);
+        boolean ends = command.apply(system.ignoreRef()) instanceof TransactionCommand.End;
+        return ends ? BackupHolds.of(system).endTransaction(request) : request.get();
     }
 
     @Override

@@ -11,6 +11,8 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.japi.function.Function;
 import akka.stream.javadsl.Source;
 import akkord.protocol.config.GroupConfigs;
+import akkord.protocol.door.grpc.backup.BackupContext;
+import akkord.protocol.door.grpc.backup.BackupsService;
 import akkord.protocol.door.grpc.consume.ConsumeCall;
 import akkord.protocol.door.grpc.consume.ConsumeContext;
 import akkord.protocol.door.grpc.consume.ConsumeSettings;
@@ -28,6 +30,8 @@ import akkord.protocol.door.grpc.transaction.TransactionsService;
 import akkord.protocol.door.grpc.transaction.TransactionsSettings;
 import akkord.protocol.grpc.health.v1.Health;
 import akkord.protocol.grpc.health.v1.HealthHandlerFactory;
+import akkord.protocol.grpc.v1.Backups;
+import akkord.protocol.grpc.v1.BackupsHandlerFactory;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterHandlerFactory;
 import akkord.protocol.grpc.v1.Consumer;
@@ -54,6 +58,7 @@ import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.ShareOffsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -77,6 +82,7 @@ final class GrpcServices {
                 Consumer.name,
                 Transactions.name,
                 Features.name,
+                Backups.name,
                 Cluster.name));
     }
 
@@ -104,6 +110,7 @@ final class GrpcServices {
                 ClusterHandlerFactory.create(new ClusterService(context), failures, system),
                 FeaturesHandlerFactory.create(
                         new FeaturesService(context.metadata(), context.controller()), failures, system),
+                BackupsHandlerFactory.create(backups(system, context), failures, system),
                 HealthHandlerFactory.create(health, failures, system),
                 ServerReflection.create(
                         List.of(
@@ -116,6 +123,7 @@ final class GrpcServices {
                                 Consumer.description,
                                 Cluster.description,
                                 Features.description,
+                                Backups.description,
                                 Health.description),
                         system));
         return new Services(handler, new DeadLetterCopy(letters(system, context, fetch, produce, creation)));
@@ -147,6 +155,22 @@ final class GrpcServices {
                 settings);
         return new TransactionsService(
                 inside, new OpenTransactions(system, new LocalLeaders(context), context.transactions()));
+    }
+
+    private static Backups backups(ActorSystem<?> system, DoorContext context) {
+        TopicConfigs configs = new TopicConfigs(context.settings());
+        return new BackupsService(
+                system,
+                new BackupContext(
+                        context.nodeId(),
+                        context.metadata(),
+                        context.controller(),
+                        context.partitions(),
+                        new LocalLeaders(context),
+                        context.groups(),
+                        new ShareOffsets(context::groups, context::shares),
+                        context.transactions(),
+                        topic -> configs.of(topic).cleanupPolicy().compacts()));
     }
 
     private static GroupConfigs groups(DoorContext context) {

@@ -1,0 +1,112 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ServerAddress;
+import akkord.sharding.client.ServerRefusedException;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+
+/** Takes one backup: the cut, the records up to it, the manifest. */
+public final class Backup {
+
+    private static final int PARTITIONS_AT_A_TIME = 4;
+
+    private final BackupFolder folder;
+    private final BackupListener listener;
+
+    public Backup(BackupFolder folder, BackupListener listener) {
+        this.folder = folder;
+        this.listener = listener;
+    }
+
+    /**
+     * @param node any of the cluster
+     * @param connect opens a connection to another one
+     * @param topics none: all, and the cluster's settings
+     */
+    public BackupContents take(AkkordClient node, Function<ServerAddress, AkkordClient> connect, Set<String> topics)
+            throws IOException, InterruptedException {
+        folder.checkUnused();
+        try (NodeClients cluster = new NodeClients(node, connect);
+                NodeHolds holds = new NodeHolds()) {
+            // a wrong address is not worth any patience
+            cluster.running();
+            BackupContents cut = new ConsistentCut(cluster, holds).take(topics);
+            holds.keepHoldingCompaction();
+            folder.create();
+            PartitionCopy copy = new PartitionCopy(new LeaderReads(cluster, holds.backupId()), folder, listener);
+            List<BackupTopic> copied = copyAll(
+                    copy,
+                    cut.getTopicsList().stream()
+                            .filter(BackupTopic::getCompacted)
+                            .toList());
+            holds.releaseAll();
+            copied.addAll(copyAll(
+                    copy,
+                    cut.getTopicsList().stream()
+                            .filter(topic -> !topic.getCompacted())
+                            .toList()));
+            BackupContents contents = TopicSelection.withTopics(cut, copied);
+            folder.finish(contents);
+            return contents;
+        }
+    }
+
+    private List<BackupTopic> copyAll(PartitionCopy copy, List<BackupTopic> topics)
+            throws IOException, InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(PARTITIONS_AT_A_TIME);
+        try {
+            List<List<Future<BackupPartition>>> begun = topics.stream()
+                    .map(topic -> topic.getPartitionsList().stream()
+                            .map(partition -> threads.submit(() -> copy.copy(topic, partition)))
+                            .toList())
+                    .toList();
+            List<BackupTopic> copied = new ArrayList<>();
+            List<BackupTopic> deleted = new ArrayList<>();
+            for (int at = 0; at < topics.size(); at++) {
+                BackupTopic topic = topics.get(at);
+                BackupTopic.Builder whole = topic.toBuilder().clearPartitions();
+                for (Future<BackupPartition> partition : begun.get(at))
+                    await(partition).ifPresent(whole::addPartitions);
+                if (whole.getPartitionsCount() == topic.getPartitionsCount()) copied.add(whole.build());
+                else deleted.add(topic);
+            }
+            for (BackupTopic topic : deleted) leaveOut(topic);
+            return copied;
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Nothing: its topic is gone. */
+    private static Optional<BackupPartition> await(Future<BackupPartition> copy)
+            throws BackupException, InterruptedException {
+        try {
+            return Optional.of(copy.get());
+        } catch (ExecutionException failed) {
+            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            if (cause instanceof ServerRefusedException refused && refused.code() == Status.Code.NOT_FOUND)
+                return Optional.empty();
+            throw new BackupException("The backup is not finished: " + cause.getMessage(), cause);
+        }
+    }
+
+    private void leaveOut(BackupTopic topic) throws IOException {
+        listener.remark("the topic " + topic.getName() + " was deleted meanwhile, and is left out");
+        for (BackupPartition partition : topic.getPartitionsList()) Files.deleteIfExists(folder.file(topic, partition));
+    }
+}

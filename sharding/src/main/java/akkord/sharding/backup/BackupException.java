@@ -1,0 +1,17 @@
+package akkord.sharding.backup;
+
+import java.io.IOException;
+
+/** A backup cannot be taken, read or restored. The message is a sentence a person can act on. */
+public final class BackupException extends IOException {
+
+    private static final long serialVersionUID = 1L;
+
+    BackupException(String sentence) {
+        super(sentence);
+    }
+
+    BackupException(String sentence, Throwable cause) {
+        super(sentence, cause);
+    }
+}

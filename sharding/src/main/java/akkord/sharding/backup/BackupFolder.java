@@ -1,0 +1,138 @@
+package akkord.sharding.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import com.google.protobuf.TextFormat;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+
+/**
+ * A backup's files: in {@code records/} the batches of each partition as its log had them, and {@code manifest}, which describes all
+ * and is written last, so that a backup without one is known to be unfinished.
+ */
+public final class BackupFolder {
+
+    private static final String MANIFEST = "manifest";
+    private static final String RECORDS = "records";
+    private static final String FORMAT = "# Akkord backup, format 1\n";
+    private static final String CHECKSUM = "# crc32c ";
+
+    private final Path path;
+
+    public BackupFolder(Path path) {
+        this.path = path;
+    }
+
+    /** Refuses a folder that holds anything. */
+    void checkUnused() throws IOException {
+        if (!Files.exists(path)) return;
+        if (!Files.isDirectory(path)) throw new BackupException(path + " is no folder: name a new or an empty one.");
+        try (Stream<Path> present = Files.list(path)) {
+            if (present.findAny().isPresent())
+                throw new BackupException(path + " is not empty: name a new or an empty folder.");
+        }
+    }
+
+    /** Of two backups into one folder only one gets past this. The records are for the owner alone. */
+    void create() throws IOException {
+        try {
+            Path records = Files.createDirectory(Files.createDirectories(path).resolve(RECORDS));
+            if (isPosix()) Files.setPosixFilePermissions(records, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException failed) {
+            throw new BackupException("Nothing can be written to " + path + " (" + failed + ").", failed);
+        }
+    }
+
+    /** By the topic's id: names may be too long for a file, or differ in their case alone. */
+    Path file(BackupTopic topic, BackupPartition partition) {
+        return path.resolve(RECORDS).resolve(TopicId.parse(topic.getId()) + "-" + partition.getPartition() + ".log");
+    }
+
+    /** Makes it a backup, also through a loss of power. The files of partitions are on the disk already. */
+    void finish(BackupContents contents) throws IOException {
+        forceNames(path.resolve(RECORDS));
+        String text = FORMAT + TextFormat.printer().printToString(contents);
+        Path partial = Files.writeString(path.resolve(MANIFEST + ".partial"), text + checksumLine(text));
+        try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+            file.force(true);
+        }
+        Files.move(partial, path.resolve(MANIFEST), StandardCopyOption.ATOMIC_MOVE);
+        forceNames(path);
+    }
+
+    private void forceNames(Path folder) throws IOException {
+        if (!isPosix()) return;
+        try (FileChannel names = FileChannel.open(folder)) {
+            names.force(true);
+        }
+    }
+
+    private boolean isPosix() {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    private static String checksumLine(String text) {
+        CRC32C crc = new CRC32C();
+        crc.update(text.getBytes(UTF_8));
+        return CHECKSUM + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
+    }
+
+    /**
+     * What the backup has of these topics, after every byte of that was checked.
+     *
+     * @param topics none: all of it
+     */
+    public BackupContents verified(Set<String> topics) throws IOException {
+        BackupContents contents = TopicSelection.of(manifest(), topics, "backup");
+        for (BackupTopic topic : contents.getTopicsList())
+            for (BackupPartition partition : topic.getPartitionsList())
+                if (partition.getBytes() > 0) verify(topic, partition);
+        return contents;
+    }
+
+    private BackupContents manifest() throws IOException {
+        Path file = path.resolve(MANIFEST);
+        if (!Files.exists(file))
+            throw new BackupException(
+                    Files.exists(path.resolve(RECORDS))
+                            ? "The backup in " + path + " was not finished: it has no manifest."
+                            : "There is no backup in " + path + ".");
+        String whole = new String(Files.readAllBytes(file), UTF_8);
+        String text = whole.substring(0, Math.max(0, whole.lastIndexOf(CHECKSUM)));
+        if (!whole.equals(text + checksumLine(text)))
+            throw new BackupException("The backup is damaged: " + file + " does not have its checksum.");
+        if (!text.startsWith(FORMAT))
+            throw new BackupException(
+                    "The backup in " + path + " has a format that only a newer version of Akkord reads.");
+        return TextFormat.parse(text, BackupContents.class);
+    }
+
+    private void verify(BackupTopic topic, BackupPartition partition) throws IOException {
+        Path file = file(topic, partition);
+        String damaged = "The backup of " + topic.getName() + "-" + partition.getPartition() + " is damaged: " + file;
+        if (!Files.exists(file)) throw new BackupException(damaged + " is missing.");
+        if (Files.size(file) != partition.getBytes())
+            throw new BackupException(
+                    damaged + " has " + Files.size(file) + " bytes instead of " + partition.getBytes() + ".");
+        try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+            in.transferTo(OutputStream.nullOutputStream());
+            if ((int) in.getChecksum().getValue() != partition.getCrc32C())
+                throw new BackupException(damaged + " does not have its checksum.");
+        }
+    }
+}

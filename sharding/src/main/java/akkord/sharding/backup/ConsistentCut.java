@@ -1,0 +1,115 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.DescribeContentsRequest;
+import akkord.protocol.grpc.v1.HoldResponse;
+import akkord.protocol.grpc.v1.LedLog;
+import akkord.protocol.grpc.v1.ListUnfinishedRequest;
+import akkord.protocol.grpc.v1.ListUnfinishedResponse;
+import akkord.sharding.backup.Retries.NotNowException;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.BackupMethods;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds the moment that a backup shows (decision 30). Groups are read before the ends of logs, so none is ahead of what it read or
+ * wrote. No transaction commits meanwhile, so each is in all its partitions and groups or in none. The holds only make that likely:
+ * it is checked afterwards, and the cut is taken again if it was not so.
+ */
+final class ConsistentCut {
+
+    private static final Duration SETTLE_AT_MOST = Duration.ofSeconds(5);
+    private static final long POLL_MILLIS = 10;
+
+    private final NodeClients cluster;
+    private final NodeHolds holds;
+
+    ConsistentCut(NodeClients cluster, NodeHolds holds) {
+        this.cluster = cluster;
+        this.holds = holds;
+    }
+
+    /** With the offsets of each partition. Compaction stays held. @param topics none: all */
+    BackupContents take(Set<String> topics) throws IOException, InterruptedException {
+        return Retries.of(() -> {
+            try {
+                return attempt(topics);
+            } catch (RuntimeException failed) {
+                holds.releaseAll();
+                throw failed;
+            }
+        });
+    }
+
+    private BackupContents attempt(Set<String> topics) throws IOException, InterruptedException {
+        List<AkkordClient> nodes = cluster.running();
+        // a rehearsal wakes coordinators and finds what is missing while no transaction has to wait
+        unfinished(nodes);
+        contents(nodes, topics);
+
+        long deadline = System.nanoTime() + SETTLE_AT_MOST.toNanos();
+        Map<AkkordClient, HoldResponse> counted = holdAll(nodes, deadline);
+        Map<String, Long> open = awaitCommits(nodes, deadline);
+        BackupContents contents = contents(nodes, topics);
+        // a request that its sender has given up on may still have reached a coordinator
+        boolean stillOpen = unfinished(nodes).getOpenMap().entrySet().containsAll(open.entrySet());
+        if (!holds.releaseTransactions().equals(counted) || !stillOpen)
+            throw new NotNowException(
+                    "transactions ended while the groups were read; akkord.backup.transactions-hold-max may be too short.");
+        if (!nodes.containsAll(cluster.running())) throw new NotNowException("nodes come and go.");
+        return contents;
+    }
+
+    private Map<AkkordClient, HoldResponse> holdAll(List<AkkordClient> nodes, long deadline)
+            throws InterruptedException {
+        Map<AkkordClient, HoldResponse> counted = new HashMap<>();
+        while (true) {
+            for (AkkordClient node : nodes) counted.put(node, holds.begin(node));
+            if (counted.values().stream().allMatch(ends -> ends.getEndsUnanswered() == 0)) return counted;
+            pause(deadline, "a coordinator of transactions does not answer.");
+        }
+    }
+
+    /** @return the transactions that are open then */
+    private static Map<String, Long> awaitCommits(List<AkkordClient> nodes, long deadline) throws InterruptedException {
+        while (true) {
+            ListUnfinishedResponse unfinished = unfinished(nodes);
+            if (unfinished.getCommittingCount() == 0) return unfinished.getOpenMap();
+            pause(deadline, "the commit of " + unfinished.getCommitting(0) + " does not reach all its partitions.");
+        }
+    }
+
+    private static void pause(long deadline, String why) throws InterruptedException {
+        if (System.nanoTime() - deadline > 0) throw new NotNowException(why);
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+
+    private static ListUnfinishedResponse unfinished(List<AkkordClient> nodes) throws InterruptedException {
+        return nodes.get(0).call(BackupMethods.LIST_UNFINISHED, ListUnfinishedRequest.getDefaultInstance());
+    }
+
+    private static BackupContents contents(List<AkkordClient> nodes, Set<String> topics)
+            throws IOException, InterruptedException {
+        BackupContents all =
+                nodes.get(0).call(BackupMethods.DESCRIBE_CONTENTS, DescribeContentsRequest.getDefaultInstance());
+        BackupContents.Builder contents = TopicSelection.of(all, topics, "cluster").toBuilder();
+        LogEnds ends = new LogEnds(nodes);
+        for (BackupTopic.Builder topic : contents.getTopicsBuilderList())
+            for (BackupPartition.Builder partition : topic.getPartitionsBuilderList()) {
+                LedLog log = ends.of(topic.getId(), partition.getPartition())
+                        .orElseThrow(() -> new NotNowException(
+                                topic.getName() + "-" + partition.getPartition() + " has no leader that serves."))
+                        .log();
+                partition.setStartOffset(log.getStartOffset()).setEndOffset(log.getHighWatermark());
+            }
+        return contents.build();
+    }
+}

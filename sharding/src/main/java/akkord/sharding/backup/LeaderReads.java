@@ -1,0 +1,63 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.ReadBatchesRequest;
+import akkord.protocol.grpc.v1.ReadBatchesResponse;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.BackupMethods;
+import akkord.sharding.client.ServerRefusedException;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads batches from whichever node leads their partition by now. Any thread. */
+final class LeaderReads implements PartitionCopy.Source {
+
+    private final NodeClients cluster;
+    private final String backupId;
+
+    /** Null: to be asked for. */
+    private volatile @Nullable LogEnds known;
+
+    LeaderReads(NodeClients cluster, String backupId) {
+        this.cluster = cluster;
+        this.backupId = backupId;
+    }
+
+    @Override
+    public PartitionCopy.Batches read(BackupTopic topic, BackupPartition partition, long offset)
+            throws IOException, InterruptedException {
+        ReadBatchesRequest request = ReadBatchesRequest.newBuilder()
+                .setBackupId(backupId)
+                .setTopicId(topic.getId())
+                .setPartition(partition.getPartition())
+                .setOffset(offset)
+                .setBelow(partition.getEndOffset())
+                .build();
+        return Retries.of(() -> {
+            try {
+                AkkordClient node = leader(request);
+                ReadBatchesResponse read = node.call(BackupMethods.READ_BATCHES, request);
+                return new PartitionCopy.Batches(
+                        node.server(),
+                        read.getStartOffset(),
+                        read.getBatches().asReadOnlyByteBuffer().slice());
+            } catch (ServerRefusedException refused) {
+                known = null;
+                throw refused;
+            }
+        });
+    }
+
+    /** Where there is none, any node: it says why. */
+    private synchronized AkkordClient leader(ReadBatchesRequest request) throws InterruptedException {
+        LogEnds ends = known;
+        if (ends == null) {
+            ends = new LogEnds(cluster.running());
+            known = ends;
+        }
+        Optional<LogEnds.Leader> leader = ends.of(request.getTopicId(), request.getPartition());
+        return leader.isPresent() ? leader.get().node() : cluster.running().get(0);
+    }
+}

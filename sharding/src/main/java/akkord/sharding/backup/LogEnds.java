@@ -1,0 +1,36 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.grpc.v1.LedLog;
+import akkord.protocol.grpc.v1.ListLogEndsRequest;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.BackupMethods;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Who leads each partition, and where its log ends, as the nodes themselves say. */
+final class LogEnds {
+
+    record Leader(AkkordClient node, LedLog log) {}
+
+    private record Key(String topicId, int partition) {}
+
+    private final Map<Key, Leader> leaders = new HashMap<>();
+
+    LogEnds(List<AkkordClient> nodes) throws InterruptedException {
+        for (AkkordClient node : nodes)
+            for (LedLog log : node.call(
+                            BackupMethods.LIST_LOG_ENDS, ListLogEndsRequest.getDefaultInstance(), NodeClients.AT_ONCE)
+                    .getLogsList())
+                leaders.merge(new Key(log.getTopicId(), log.getPartition()), new Leader(node, log), LogEnds::later);
+    }
+
+    private static Leader later(Leader one, Leader other) {
+        return one.log().getLeaderEpoch() >= other.log().getLeaderEpoch() ? one : other;
+    }
+
+    Optional<Leader> of(String topicId, int partition) {
+        return Optional.ofNullable(leaders.get(new Key(topicId, partition)));
+    }
+}

@@ -1,0 +1,88 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.grpc.v1.HoldRequest;
+import akkord.protocol.grpc.v1.HoldResponse;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.BackupMethods;
+import akkord.sharding.client.ServerRefusedException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** What one backup holds back on the nodes, until it is closed. */
+final class NodeHolds implements AutoCloseable {
+
+    /** Nodes cut it to their own bounds. */
+    private static final int AS_LONG_AS_ALLOWED = Integer.MAX_VALUE;
+
+    private static final long RENEW_SECONDS = 10;
+
+    private final String backupId = UUID.randomUUID().toString();
+    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
+    private final Set<AkkordClient> held = ConcurrentHashMap.newKeySet();
+
+    String backupId() {
+        return backupId;
+    }
+
+    /** Holds transactions and compaction there. */
+    HoldResponse begin(AkkordClient node) throws InterruptedException {
+        held.add(node);
+        HoldRequest both = HoldRequest.newBuilder()
+                .setBackupId(backupId)
+                .setTransactionsMs(AS_LONG_AS_ALLOWED)
+                .setCompactionMs(AS_LONG_AS_ALLOWED)
+                .build();
+        return node.call(BackupMethods.HOLD, both, NodeClients.AT_ONCE);
+    }
+
+    /** Goes on holding compaction. @return what each node said that answered */
+    Map<AkkordClient, HoldResponse> releaseTransactions() {
+        return renew(AS_LONG_AS_ALLOWED);
+    }
+
+    /** From now on, so that it does not lapse. */
+    void keepHoldingCompaction() {
+        renewals.scheduleWithFixedDelay(this::releaseTransactions, RENEW_SECONDS, RENEW_SECONDS, TimeUnit.SECONDS);
+    }
+
+    void releaseAll() {
+        renew(0);
+        held.clear();
+    }
+
+    private Map<AkkordClient, HoldResponse> renew(int compactionMillis) {
+        HoldRequest request = HoldRequest.newBuilder()
+                .setBackupId(backupId)
+                .setCompactionMs(compactionMillis)
+                .setRenew(true)
+                .build();
+        Map<AkkordClient, HoldResponse> answers = new HashMap<>();
+        for (AkkordClient node : held) ask(node, request).ifPresent(answer -> answers.put(node, answer));
+        return answers;
+    }
+
+    /** A node that is not reached lets the hold lapse, and refuses the reads that need it. */
+    private static Optional<HoldResponse> ask(AkkordClient node, HoldRequest request) {
+        try {
+            return Optional.of(node.call(BackupMethods.HOLD, request, NodeClients.AT_ONCE));
+        } catch (ServerRefusedException away) {
+            return Optional.empty();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() {
+        renewals.shutdownNow();
+        releaseAll();
+    }
+}

@@ -1,0 +1,83 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.sharding.client.ServerAddress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
+
+/** Copies the batches of partitions into their files, up to the cut. Any thread. */
+final class PartitionCopy {
+
+    /** @param startOffset of the log by now @param bytes none: there are no more, or the log starts behind them */
+    record Batches(ServerAddress node, long startOffset, ByteBuffer bytes) {}
+
+    interface Source {
+        Batches read(BackupTopic topic, BackupPartition partition, long offset)
+                throws IOException, InterruptedException;
+    }
+
+    private final Source source;
+    private final BackupFolder folder;
+    private final BackupListener listener;
+
+    PartitionCopy(Source source, BackupFolder folder, BackupListener listener) {
+        this.source = source;
+        this.folder = folder;
+        this.listener = listener;
+    }
+
+    /** @return the partition for the manifest, once its file is on the disk */
+    BackupPartition copy(BackupTopic topic, BackupPartition cut) throws IOException, InterruptedException {
+        if (cut.getStartOffset() >= cut.getEndOffset()) return cut;
+        BackupPartition.Builder copied = cut.toBuilder();
+        try (FileChannel file =
+                FileChannel.open(folder.file(topic, cut), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            while (!fill(file, topic, copied)) file.truncate(0);
+            file.force(true);
+        }
+        if (copied.getStartOffset() > cut.getStartOffset())
+            synchronized (this) {
+                listener.remark("the records of " + topic.getName() + "-" + cut.getPartition() + " below offset "
+                        + copied.getStartOffset() + " were deleted meanwhile, and are left out");
+            }
+        return copied.build();
+    }
+
+    /** False: what was copied so far does not fit what follows, and the copy has to begin anew. */
+    private boolean fill(FileChannel file, BackupTopic topic, BackupPartition.Builder partition)
+            throws IOException, InterruptedException {
+        CRC32C crc = new CRC32C();
+        ServerAddress node = null;
+        long offset = partition.getStartOffset();
+        while (offset < partition.getEndOffset()) {
+            Batches read = source.read(topic, partition.build(), offset);
+            if (read.startOffset() > offset) {
+                partition.setStartOffset(Math.min(read.startOffset(), partition.getEndOffset()));
+                return false;
+            }
+            // each replica compacts by itself: this one may lack the deletion of a key that the other one still had
+            if (topic.getCompacted() && node != null && !node.equals(read.node())) return false;
+            node = read.node();
+            ByteBuffer bytes = read.bytes();
+            if (!bytes.hasRemaining()) break;
+            offset = RecordBatch.endOffset(bytes);
+            count(bytes);
+            crc.update(bytes.duplicate());
+            while (bytes.hasRemaining()) file.write(bytes);
+        }
+        partition.setBytes(file.size()).setCrc32C((int) crc.getValue());
+        return true;
+    }
+
+    private synchronized void count(ByteBuffer bytes) {
+        long records = 0;
+        for (int at = 0; at < bytes.limit(); at += RecordBatch.sizeInBytes(bytes, at))
+            if (!RecordBatch.isControl(bytes, at)) records += RecordBatch.recordCount(bytes, at);
+        listener.copied(records, bytes.limit());
+    }
+}

@@ -1,0 +1,188 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupGroup;
+import akkord.protocol.grpc.v1.BackupOffset;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.GroupSummary;
+import akkord.protocol.grpc.v1.ListGroupsRequest;
+import akkord.protocol.grpc.v1.ListTopicsRequest;
+import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.BackupMethods;
+import akkord.sharding.client.Methods;
+import akkord.sharding.client.ServerRefusedException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Brings one backup into a running cluster. It changes no topic that is there. */
+public final class Restore {
+
+    /** While a topic is filled, so that it takes and keeps each record as it is, whatever rules came later than the record. */
+    private static final Map<String, String> WHILE_FILLED = Map.of(
+            "cleanup.policy", "delete",
+            "retention.ms", "-1",
+            "max.message.bytes", Integer.toString(Integer.MAX_VALUE),
+            "max.decompressed.message.bytes", Integer.toString(Integer.MAX_VALUE),
+            "message.timestamp.type", "CreateTime",
+            "message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE),
+            "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
+
+    /** With their notes they fit one message between nodes. */
+    private static final int OFFSETS_AT_A_TIME = 40;
+
+    private static final int NAMED_MAX = 10;
+
+    private final AkkordClient node;
+    private final BackupFolder folder;
+    private final BackupContents contents;
+    private final Map<TopicPartition, OffsetTranslation> translations = new HashMap<>();
+
+    /** @param contents from {@link BackupFolder#verified}, with the replication factors and settings that topics are to have */
+    public Restore(AkkordClient node, BackupFolder folder, BackupContents contents) {
+        this.node = node;
+        this.folder = folder;
+        this.contents = contents;
+    }
+
+    /** Refuses what would fail half-way, and changes nothing. */
+    public void check() throws IOException, InterruptedException {
+        // a node that does not know backups says so now
+        node.call(BackupMethods.RESTORE_SETTINGS, RestoreSettingsRequest.getDefaultInstance());
+        Set<String> present =
+                node.call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
+                        .map(TopicSummary::getName)
+                        .collect(Collectors.toSet());
+        List<String> taken = contents.getTopicsList().stream()
+                .map(BackupTopic::getName)
+                .filter(present::contains)
+                .toList();
+        if (!taken.isEmpty())
+            throw new BackupException(
+                    "The cluster has " + named(taken)
+                            + " already: a restore replaces no topic. Delete what is to be replaced, or choose others with --topic.");
+        for (BackupTopic topic : contents.getTopicsList())
+            node.call(
+                    Methods.CREATE_TOPIC, creation(topic).setValidateOnly(true).build());
+        checkGroups();
+    }
+
+    private void checkGroups() throws IOException, InterruptedException {
+        Map<String, GroupSummary> present = new HashMap<>();
+        Retries.of(() -> node.call(Methods.LIST_GROUPS, ListGroupsRequest.getDefaultInstance()))
+                .getGroupsList()
+                .forEach(group -> present.put(group.getName(), group));
+        for (BackupGroup group : contents.getGroupsList()) {
+            GroupSummary there = present.get(group.getName());
+            if (there == null || group.getOffsetsCount() == 0) continue;
+            if (!there.getState().equals("Empty"))
+                throw new BackupException("The group " + group.getName() + " has members: stop them first.");
+            if (there.getType().equals("share") != group.getShare())
+                throw new BackupException("The cluster has a group " + group.getName()
+                        + " of another kind than the backup: delete it first.");
+        }
+    }
+
+    /** After {@link #check}; once. */
+    public void run(BackupListener listener) throws IOException, InterruptedException {
+        node.call(
+                BackupMethods.RESTORE_SETTINGS,
+                RestoreSettingsRequest.newBuilder()
+                        .putAllConfig(contents.getConfigMap())
+                        .build());
+        List<String> created = new ArrayList<>();
+        try {
+            for (BackupTopic topic : contents.getTopicsList()) {
+                node.call(
+                        Methods.CREATE_TOPIC,
+                        creation(topic).putAllConfig(WHILE_FILLED).build());
+                created.add(topic.getName());
+            }
+            fill(listener);
+            for (BackupGroup group : contents.getGroupsList()) restore(group);
+            for (BackupTopic topic : contents.getTopicsList()) configure(topic);
+        } catch (IOException | ServerRefusedException failed) {
+            if (created.isEmpty()) throw failed;
+            // not deleted here: a producer may have written to them
+            throw new BackupException(
+                    failed.getMessage() + " The restore is not finished: delete " + named(created)
+                            + " and run it again.",
+                    failed);
+        }
+    }
+
+    private static CreateTopicRequest.Builder creation(BackupTopic topic) {
+        return CreateTopicRequest.newBuilder()
+                .setName(topic.getName())
+                .setPartitions(topic.getPartitionsCount())
+                .setReplicationFactor(topic.getReplicationFactor())
+                .putAllConfig(topic.getConfigMap());
+    }
+
+    private void fill(BackupListener listener) throws IOException, InterruptedException {
+        for (BackupGroup group : contents.getGroupsList())
+            for (BackupOffset offset : group.getOffsetsList())
+                translation(offset.getTopic(), offset.getPartition()).want(offset.getOffset());
+        Set<String> renumbered = new TreeSet<>();
+        try (RecordReplay replay = new RecordReplay(node, folder, listener)) {
+            for (BackupTopic topic : contents.getTopicsList())
+                for (BackupPartition partition : topic.getPartitionsList()) {
+                    OffsetTranslation offsets = translation(topic.getName(), partition.getPartition());
+                    replay.write(topic, partition, offsets);
+                    if (offsets.records() != partition.getEndOffset()) renumbered.add(topic.getName());
+                }
+            replay.finish();
+        }
+        if (!renumbered.isEmpty())
+            listener.remark("the records of " + named(renumbered)
+                    + " have new offsets: those of groups are translated, those kept elsewhere are not");
+    }
+
+    private OffsetTranslation translation(String topic, int partition) {
+        return translations.computeIfAbsent(new TopicPartition(topic, partition), first -> new OffsetTranslation());
+    }
+
+    private void restore(BackupGroup group) throws IOException, InterruptedException {
+        BackupGroup.Builder part = group.toBuilder().clearOffsets();
+        for (BackupOffset offset : group.getOffsetsList()) {
+            if (part.getOffsetsCount() == OFFSETS_AT_A_TIME) send(part);
+            part.addOffsets(offset.toBuilder()
+                    .setOffset(translation(offset.getTopic(), offset.getPartition())
+                            .of(offset.getOffset())));
+        }
+        send(part);
+    }
+
+    private void send(BackupGroup.Builder part) throws IOException, InterruptedException {
+        Retries.of(() -> node.call(BackupMethods.RESTORE_GROUP, part.build()));
+        part.clearOffsets().clearConfig();
+    }
+
+    private void configure(BackupTopic topic) throws IOException, InterruptedException {
+        AlterTopicConfigRequest own = AlterTopicConfigRequest.newBuilder()
+                .setName(topic.getName())
+                .putAllSet(topic.getConfigMap())
+                .addAllRemove(WHILE_FILLED.keySet().stream()
+                        .filter(name -> !topic.containsConfig(name))
+                        .toList())
+                .build();
+        Retries.of(() -> node.call(Methods.ALTER_CONFIG, own));
+    }
+
+    private static String named(Collection<String> topics) {
+        String some = topics.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
+        return topics.size() > NAMED_MAX ? some + " and " + (topics.size() - NAMED_MAX) + " more" : some;
+    }
+}

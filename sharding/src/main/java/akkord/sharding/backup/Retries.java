@@ -1,0 +1,49 @@
+package akkord.sharding.backup;
+
+import akkord.sharding.client.ServerRefusedException;
+import io.grpc.Status;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** Repeats a step for as long as a cluster takes to get over the loss of a node. */
+final class Retries {
+
+    private static final Duration AT_MOST = Duration.ofMinutes(2);
+    private static final long PAUSE_MILLIS_MIN = 200;
+    private static final long PAUSE_MILLIS_MAX = 10_000;
+
+    private Retries() {}
+
+    interface Step<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    /** The step may succeed when it is run again. */
+    static final class NotNowException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NotNowException(String sentence) {
+            super(sentence);
+        }
+    }
+
+    static <T> T of(Step<T> step) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + AT_MOST.toNanos();
+        for (long pause = PAUSE_MILLIS_MIN; ; pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+            try {
+                return step.run();
+            } catch (ServerRefusedException | NotNowException failed) {
+                if (failed instanceof ServerRefusedException refused && !isTransient(refused)) throw refused;
+                if (System.nanoTime() - deadline > 0)
+                    throw new BackupException(
+                            "Gave up after " + AT_MOST.toMinutes() + " minutes: " + failed.getMessage(), failed);
+            }
+            TimeUnit.MILLISECONDS.sleep(pause);
+        }
+    }
+
+    static boolean isTransient(ServerRefusedException refused) {
+        return refused.code() == Status.Code.UNAVAILABLE || refused.code() == Status.Code.DEADLINE_EXCEEDED;
+    }
+}

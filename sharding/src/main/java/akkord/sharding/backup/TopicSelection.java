@@ -1,0 +1,59 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupGroup;
+import akkord.protocol.grpc.v1.BackupOffset;
+import akkord.protocol.grpc.v1.BackupTopic;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Narrows what a cluster or a backup holds to some topics. */
+final class TopicSelection {
+
+    private TopicSelection() {}
+
+    /**
+     * Those topics and the groups that read them, without the cluster's settings; everything where none is named.
+     *
+     * @param source what {@code all} is of, for the sentence about a topic that it lacks
+     */
+    static BackupContents of(BackupContents all, Set<String> names, String source) throws BackupException {
+        if (names.isEmpty()) return withTopics(all, all.getTopicsList());
+        Set<String> missing = new TreeSet<>(names);
+        all.getTopicsList().forEach(topic -> missing.remove(topic.getName()));
+        if (!missing.isEmpty())
+            throw new BackupException("The " + source + " has no topic " + String.join(", ", missing) + ".");
+        BackupContents some = withTopics(
+                all,
+                all.getTopicsList().stream()
+                        .filter(topic -> names.contains(topic.getName()))
+                        .toList());
+        List<BackupGroup> readers = some.getGroupsList().stream()
+                .filter(group -> group.getOffsetsCount() > 0)
+                .toList();
+        return some.toBuilder()
+                .clearConfig()
+                .clearGroups()
+                .addAllGroups(readers)
+                .build();
+    }
+
+    /** With these in place of its topics, and no offsets of others. */
+    static BackupContents withTopics(BackupContents all, List<BackupTopic> topics) {
+        Map<String, Integer> partitions =
+                topics.stream().collect(Collectors.toMap(BackupTopic::getName, BackupTopic::getPartitionsCount));
+        BackupContents.Builder some =
+                all.toBuilder().clearTopics().addAllTopics(topics).clearGroups();
+        for (BackupGroup group : all.getGroupsList()) {
+            List<BackupOffset> offsets = group.getOffsetsList().stream()
+                    .filter(offset -> offset.getPartition() < partitions.getOrDefault(offset.getTopic(), 0))
+                    .toList();
+            if (!offsets.isEmpty() || group.getConfigCount() > 0)
+                some.addGroups(group.toBuilder().clearOffsets().addAllOffsets(offsets));
+        }
+        return some.build();
+    }
+}

@@ -1,0 +1,49 @@
+package akkord.sharding.cli.backup;
+
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.sharding.backup.BackupListener;
+import akkord.sharding.cli.Progress;
+import akkord.sharding.cli.Terminal;
+import akkord.sharding.cli.Text;
+import java.io.PrintWriter;
+import java.time.Instant;
+
+/** What a person sees of a backup or a restore. */
+final class BackupOutput implements BackupListener, AutoCloseable {
+
+    private final PrintWriter err;
+    private final Progress progress;
+
+    BackupOutput(PrintWriter err) {
+        this.err = err;
+        this.progress = new Progress(err, Terminal.isStandardError());
+    }
+
+    static String summary(BackupContents contents) {
+        long bytes = contents.getTopicsList().stream()
+                .flatMap(topic -> topic.getPartitionsList().stream())
+                .mapToLong(BackupPartition::getBytes)
+                .sum();
+        return Text.count(contents.getTopicsCount(), "topic") + " (" + Text.size(bytes) + ") and "
+                + Text.count(contents.getGroupsCount(), "group") + " as of "
+                + Instant.ofEpochMilli(contents.getTakenMs());
+    }
+
+    @Override
+    public void copied(long records, long bytes) {
+        progress.add(records, bytes);
+    }
+
+    @Override
+    public void remark(String sentence) {
+        progress.end();
+        err.println("akkord: " + sentence);
+        err.flush();
+    }
+
+    @Override
+    public void close() {
+        progress.end();
+    }
+}

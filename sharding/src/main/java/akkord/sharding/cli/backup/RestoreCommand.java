@@ -1,0 +1,94 @@
+package akkord.sharding.cli.backup;
+
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.sharding.backup.BackupFolder;
+import akkord.sharding.backup.Restore;
+import akkord.sharding.cli.Checks;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.client.AkkordClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord restore}. */
+@Command(
+        name = "restore",
+        description = "Bring the topics, settings and groups of a backup into a running cluster.",
+        footer = {
+            "",
+            "The backup is checked first. Its topics must not be there; start their clients",
+            "afterwards. Records keep their times, so retention may delete old ones at once.",
+            "",
+            "Examples:",
+            "  akkord restore /backups/monday",
+            "  akkord restore /backups/monday --topic orders --config retention.ms=-1"
+        })
+public final class RestoreCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "FOLDER", description = "What `akkord backup` wrote.")
+    private Path folder = Path.of("");
+
+    @Option(
+            names = "--topic",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Only these topics and the groups that read them (default: all, and the cluster's settings).")
+    private Set<String> topics = new TreeSet<>();
+
+    @Option(
+            names = "--replication-factor",
+            paramLabel = "N",
+            description = "Replicas of each partition (default: as many as it had).")
+    private int replicationFactor;
+
+    @Option(
+            names = "--config",
+            paramLabel = "KEY=VALUE",
+            description = "A setting that the topics get in place of their own.")
+    private Map<String, String> config = new TreeMap<>();
+
+    @Option(names = "--dry-run", description = "Check the backup and the cluster; change nothing.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Checks.given(spec, "--replication-factor", replicationFactor, 1);
+        BackupFolder files = new BackupFolder(folder);
+        BackupContents contents = asAsked(files.verified(topics));
+        try (AkkordClient node = connection.open();
+                BackupOutput output = new BackupOutput(Checks.err(spec))) {
+            Restore restore = new Restore(node, files, contents);
+            restore.check();
+            if (!dryRun) restore.run(output);
+        }
+        Checks.out(spec).println((dryRun ? "Would restore " : "Restored ") + BackupOutput.summary(contents) + ".");
+        return 0;
+    }
+
+    private BackupContents asAsked(BackupContents stored) {
+        BackupContents.Builder contents = stored.toBuilder();
+        for (BackupTopic.Builder topic : contents.getTopicsBuilderList()) {
+            if (replicationFactor > 0) topic.setReplicationFactor(replicationFactor);
+            topic.putAllConfig(config);
+        }
+        return contents.build();
+    }
+}

@@ -1,0 +1,43 @@
+package akkord.sharding.client;
+
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupGroup;
+import akkord.protocol.grpc.v1.DescribeContentsRequest;
+import akkord.protocol.grpc.v1.HoldRequest;
+import akkord.protocol.grpc.v1.HoldResponse;
+import akkord.protocol.grpc.v1.ListLogEndsRequest;
+import akkord.protocol.grpc.v1.ListLogEndsResponse;
+import akkord.protocol.grpc.v1.ListUnfinishedRequest;
+import akkord.protocol.grpc.v1.ListUnfinishedResponse;
+import akkord.protocol.grpc.v1.ReadBatchesRequest;
+import akkord.protocol.grpc.v1.ReadBatchesResponse;
+import akkord.protocol.grpc.v1.RestoreResponse;
+import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import io.grpc.MethodDescriptor;
+
+/** The calls of the service {@code Backups}. */
+public final class BackupMethods {
+
+    public static final MethodDescriptor<HoldRequest, HoldResponse> HOLD =
+            Methods.unary("Backups/Hold", HoldRequest.getDefaultInstance(), HoldResponse.getDefaultInstance());
+    public static final MethodDescriptor<ListUnfinishedRequest, ListUnfinishedResponse> LIST_UNFINISHED = Methods.unary(
+            "Backups/ListUnfinished",
+            ListUnfinishedRequest.getDefaultInstance(),
+            ListUnfinishedResponse.getDefaultInstance());
+    public static final MethodDescriptor<DescribeContentsRequest, BackupContents> DESCRIBE_CONTENTS = Methods.unary(
+            "Backups/DescribeContents",
+            DescribeContentsRequest.getDefaultInstance(),
+            BackupContents.getDefaultInstance());
+    public static final MethodDescriptor<ListLogEndsRequest, ListLogEndsResponse> LIST_LOG_ENDS = Methods.unary(
+            "Backups/ListLogEnds", ListLogEndsRequest.getDefaultInstance(), ListLogEndsResponse.getDefaultInstance());
+    public static final MethodDescriptor<ReadBatchesRequest, ReadBatchesResponse> READ_BATCHES = Methods.unary(
+            "Backups/ReadBatches", ReadBatchesRequest.getDefaultInstance(), ReadBatchesResponse.getDefaultInstance());
+    public static final MethodDescriptor<BackupGroup, RestoreResponse> RESTORE_GROUP = Methods.unary(
+            "Backups/RestoreGroup", BackupGroup.getDefaultInstance(), RestoreResponse.getDefaultInstance());
+    public static final MethodDescriptor<RestoreSettingsRequest, RestoreResponse> RESTORE_SETTINGS = Methods.unary(
+            "Backups/RestoreSettings",
+            RestoreSettingsRequest.getDefaultInstance(),
+            RestoreResponse.getDefaultInstance());
+
+    private BackupMethods() {}
+}

@@ -1,0 +1,230 @@
+package akkord.system;
+
+import static akkord.system.ClusterContents.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.sharding.backup.Backup;
+import akkord.sharding.backup.BackupFolder;
+import akkord.sharding.backup.BackupListener;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ServerAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** {@code akkord backup} and {@code akkord restore} on a real node; on three they run in {@link RollingUpgradeTest}. */
+@Execution(ExecutionMode.CONCURRENT)
+@ResourceLock("the node of BackupTest")
+class BackupTest {
+
+    @TempDir
+    static Path data;
+
+    private static RunningNode node;
+    private static ClusterContents cluster;
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void start() {
+        node = RunningNode.start(
+                data.resolve("node"),
+                "-Dbroker.log.cleaner.backoff.ms=20",
+                "-Dbroker.group.initial.rebalance.delay.ms=0",
+                "-Dakkord.backup.read-bytes-max=300");
+        cluster = new ClusterContents(node.kafkaServer());
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        node.close();
+    }
+
+    @Test
+    void anotherClusterGetsRecordsSettingsAndGroups() throws Exception {
+        new SampleData(cluster, "").write();
+        node.run("backup", folder.toString()).succeeded();
+        try (RunningNode other = RunningNode.start(data.resolve("other"));
+                ClusterContents restored = new ClusterContents(other.kafkaServer())) {
+            assertThat(other.run("restore", folder.toString()).succeeded().err())
+                    .contains("trimmed", "new offsets");
+
+            for (String topic : Stream.concat(SampleData.CODECS.stream(), Stream.of("stamped", "trimmed", "dlq.jobs"))
+                    .toList()) {
+                assertThat(restored.lines(topic)).isNotEmpty().isEqualTo(cluster.lines(topic));
+                assertThat(restored.config(ConfigResource.Type.TOPIC, topic))
+                        .isEqualTo(cluster.config(ConfigResource.Type.TOPIC, topic));
+            }
+            assertThat(restored.config(ConfigResource.Type.BROKER, "")).containsEntry("log.retention.ms", "-1");
+            assertThat(restored.config(ConfigResource.Type.GROUP, "workers"))
+                    .isEqualTo(cluster.config(ConfigResource.Type.GROUP, "workers"));
+            assertThat(restored.committed("classic"))
+                    .containsEntry(new TopicPartition("trimmed", 0), new OffsetAndMetadata(3, "note 25"));
+            try (KafkaConsumer<String, String> member =
+                    restored.consumer("group.id", "consumer", "group.protocol", "consumer")) {
+                member.subscribe(List.of("trimmed"));
+                assertThat(member.poll(PATIENCE))
+                        .extracting(ConsumerRecord::value)
+                        .containsExactly("größe 8", "größe 10");
+                other.run("topic", "delete", "trimmed").succeeded();
+                other.run("restore", folder.toString(), "--topic=trimmed").refused("has members");
+            }
+            assertThat(new SampleData(restored, "").work(job -> AcknowledgeType.ACCEPT))
+                    .containsExactly("job 6", "job 7", "job 8", "job 9");
+        }
+    }
+
+    @Test
+    void transactionsAreWholeAndInStepWithTheirGroup() throws Exception {
+        new BackedUpTransactions(node, cluster).areWholeAndInStepWithTheirGroup(folder, 4);
+    }
+
+    @Test
+    void keysThatAreWrittenAgainDuringTheCopyKeepTheirValuesOfTheCut() throws Exception {
+        cluster.create(
+                "prices", 1, Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
+        try (KafkaProducer<String, String> producer = cluster.producer("linger.ms", "0")) {
+            writePrices(producer, "old");
+            writePrices(producer, "cut");
+            Eventually.holds(
+                    "it is compacted", PATIENCE, () -> cluster.values("prices").size() <= 21);
+            TopicPartition partition = new TopicPartition("prices", 0);
+            cluster.admin
+                    .alterConsumerGroupOffsets("shop", Map.of(partition, new OffsetAndMetadata(25)))
+                    .all()
+                    .get();
+
+            takeAndMeanwhile("prices", () -> writePrices(producer, "new"));
+
+            Eventually.holds("compaction goes on", PATIENCE, () -> !cluster.values("prices")
+                    .contains("cut 0"));
+            node.run("topic", "delete", "prices").succeeded();
+            node.run("restore", folder.toString(), "--config=cleanup.policy=delete")
+                    .succeeded();
+            List<String> values = cluster.values("prices");
+            assertThat(values)
+                    .endsWith(
+                            IntStream.range(0, 20).mapToObj(key -> "cut " + key).toArray(String[]::new));
+            assertThat(values.get((int) cluster.committed("shop").get(partition).offset()))
+                    .isEqualTo("cut 5");
+        }
+    }
+
+    private static void writePrices(KafkaProducer<String, String> producer, String value) {
+        for (int key = 0; key < 20; key++) {
+            producer.send(new ProducerRecord<>("prices", "key " + key, value + " " + key));
+            producer.flush();
+        }
+    }
+
+    @Test
+    void recordsThatAreDeletedDuringTheCopyLeaveNoHole() throws Exception {
+        writeLongLines("expiring");
+        Map<TopicPartition, RecordsToDelete> firstTwo =
+                Map.of(new TopicPartition("expiring", 0), RecordsToDelete.beforeOffset(2));
+        assertThat(takeAndMeanwhile("expiring", () -> cluster.admin
+                        .deleteRecords(firstTwo)
+                        .all()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()))
+                .singleElement()
+                .asString()
+                .contains("below offset 2");
+        node.run("topic", "delete", "expiring").succeeded();
+        node.run("restore", folder.toString()).succeeded();
+        assertThat(cluster.values("expiring")).containsExactly("c".repeat(200));
+    }
+
+    @Test
+    void aTopicThatIsDeletedDuringTheCopyIsLeftOut() throws Exception {
+        writeLongLines("fleeting");
+        assertThat(takeAndMeanwhile("fleeting", () -> node.run("topic", "delete", "fleeting")
+                        .succeeded()))
+                .singleElement()
+                .asString()
+                .contains("fleeting was deleted");
+        assertThat(node.run("backup", folder.toString(), "--verify").succeeded().out())
+                .contains("0 topics");
+    }
+
+    /** Each takes a read of its own. */
+    private static void writeLongLines(String topic) throws Exception {
+        cluster.create(topic, 1, Map.of());
+        for (String letter : List.of("a", "b", "c"))
+            node.run(letter.repeat(200).getBytes(UTF_8), "produce", topic).succeeded();
+    }
+
+    /** @param change runs after each read @return the remarks */
+    private List<String> takeAndMeanwhile(String topic, Runnable change) throws Exception {
+        List<String> remarks = new CopyOnWriteArrayList<>();
+        BackupListener listener = new BackupListener() {
+            @Override
+            public void copied(long records, long bytes) {
+                change.run();
+            }
+
+            @Override
+            public void remark(String sentence) {
+                remarks.add(sentence);
+            }
+        };
+        try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE)) {
+            new Backup(new BackupFolder(folder), listener)
+                    .take(client, address -> new AkkordClient(address, PATIENCE), Set.of(topic));
+        }
+        return remarks;
+    }
+
+    @Test
+    void whatIsDamagedOrUnfinishedOrInTheWayIsRefusedBeforeAnythingChanges() throws Exception {
+        writeLongLines("fragile");
+        String backup = folder.toString();
+        node.run("restore", backup).refused("no backup");
+        node.run("backup", backup, "--topic=unheard-of").refused("no topic unheard-of");
+        node.run("backup", backup, "--topic=fragile").succeeded();
+        node.run("backup", backup).refused("not empty");
+        node.run("restore", backup).refused("fragile already");
+        node.run("topic", "delete", "fragile").succeeded();
+        node.run("restore", backup, "--replication-factor=2").refused();
+        node.run("restore", backup, "--dry-run").succeeded();
+
+        Path records = folder.resolve("records").toFile().listFiles()[0].toPath();
+        for (Path file : List.of(records, folder.resolve("manifest"))) {
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[7] ^= 1;
+            Files.write(file, bytes);
+            node.run("restore", backup).refused("damaged", file.toString());
+            Files.write(file, Arrays.copyOf(bytes, bytes.length / 3));
+            node.run("backup", backup, "--verify").refused("damaged", file.toString());
+            Files.delete(file);
+            node.run("restore", backup).refused(file.equals(records) ? "missing" : "not finished");
+        }
+        assertThat(cluster.admin.listTopics().names().get()).doesNotContain("fragile");
+    }
+}
