@@ -37,10 +37,11 @@ final class ConnectWorker implements AutoCloseable {
         }
     }
 
-    private static synchronized Path installed() {
-        Path libraries = Akkord.home().resolve("src/test/target/kafka-connect");
+    /** The libraries that {@code src/test/clients/NAME/pom.xml} names. */
+    static synchronized Path installed(String name) {
+        Path libraries = Akkord.home().resolve("src/test/target/" + name);
         if (Files.isDirectory(libraries)) return libraries;
-        Path project = Akkord.home().resolve("src/test/clients/kafka-connect/pom.xml");
+        Path project = Akkord.home().resolve("src/test/clients/" + name + "/pom.xml");
         Ran maven = Ran.of(new ProcessBuilder(
                 "mvn",
                 "-q",
@@ -62,7 +63,8 @@ final class ConnectWorker implements AutoCloseable {
                     List.of(ClientProcess.javaCommand(), HEAP, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
             command.addAll(List.of(
                     "-cp",
-                    ClientProcess.jars(installed()) + ":" + Akkord.home().resolve("src/test/target/test-classes"),
+                    ClientProcess.jars(installed("kafka-connect")) + ":"
+                            + Akkord.home().resolve("src/test/target/test-classes"),
                     "org.apache.kafka.connect.cli.ConnectDistributed",
                     settings.toString()));
             process = new ProcessBuilder(command)
