@@ -57,6 +57,13 @@ final class RunningCluster implements AutoCloseable {
         return cluster.startAll();
     }
 
+    /** Of the build in another checkout. */
+    static RunningCluster builtIn(Path checkout, Path folder, int count, String... options) {
+        RunningCluster cluster = new RunningCluster(folder);
+        for (int number = 1; number <= count; number++) cluster.add(options).builtIn(checkout);
+        return cluster.startAll();
+    }
+
     /** Each node on a rack of its own. */
     static RunningCluster onRacks(Path folder, int count, String... options) {
         RunningCluster cluster = new RunningCluster(folder);

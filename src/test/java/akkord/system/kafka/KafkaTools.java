@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Kafka's own command-line tools: the classes that the scripts of its distribution start. */
-record KafkaTools(String server) {
+public record KafkaTools(String server) {
 
     private static final String PACKAGE = "org.apache.kafka.tools.";
     private static final int LINE_PARTS = 6;
@@ -33,6 +33,13 @@ record KafkaTools(String server) {
     /** It takes the server only before its command. */
     Ran transactions(String... arguments) {
         List<String> command = withoutServer(PACKAGE + "TransactionsCommand", "--bootstrap-server", server);
+        command.addAll(List.of(arguments));
+        return Ran.of(new ProcessBuilder(command));
+    }
+
+    /** As {@link #transactions}. */
+    public Ran features(String... arguments) {
+        List<String> command = withoutServer(PACKAGE + "FeatureCommand", "--bootstrap-server", server);
         command.addAll(List.of(arguments));
         return Ran.of(new ProcessBuilder(command));
     }
