@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How refusals and faults look to a gRPC client: a status that fits and a sentence, never a stack. */
-final class GrpcStatuses {
+public final class GrpcStatuses {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcStatuses.class);
 
@@ -146,6 +146,11 @@ final class GrpcStatuses {
         return new Trailers(status(cause(failure)));
     }
 
+    /** Of a failure of any service; a fault of ours is logged. */
+    public static Status of(Throwable failure) {
+        return status(cause(failure));
+    }
+
     static Status status(Throwable cause) {
         if (cause instanceof GrpcServiceException known) return known.status();
         if (cause instanceof StatusRuntimeException known) return known.getStatus();
@@ -165,7 +170,8 @@ final class GrpcStatuses {
         return String.valueOf(cause.getMessage()).startsWith("Not implemented: ");
     }
 
-    static Throwable cause(Throwable failure) {
+    /** Without the wrappers of stages. */
+    public static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
                 && cause.getCause() != null) cause = cause.getCause();
