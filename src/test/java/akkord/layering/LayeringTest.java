@@ -115,6 +115,7 @@ class LayeringTest {
                         "akkord.actors.partition.core..",
                         "akkord.actors.group.core..",
                         "akkord.actors.share.core..",
+                        "akkord.actors.balance..",
                         "akkord.actors.controller",
                         "akkord.protocol.domain..",
                         "akkord.protocol.metadata..")

@@ -115,6 +115,14 @@ final class PromisedLoad implements AutoCloseable {
         topic.stopAndCompare(promises);
     }
 
+    /** The same where nodes have come and gone. @param nodes those that run now */
+    void endAndCompareOn(List<RunningNode> nodes) throws Exception {
+        end();
+        topic.awaitWhole();
+        assertThat(reader.end(promises)).isEmpty();
+        topic.stopAndCompare(promises, nodes);
+    }
+
     /** Nothing more is written. */
     void end() {
         writers().forEach(PromiseWriter::end);

@@ -127,13 +127,13 @@ final class ReplicatedTopic implements AutoCloseable {
     }
 
     /** All of them at once. */
-    private void stopAll() {
+    private static void stopAll(List<RunningNode> nodes) {
         nodes.forEach(RunningNode::terminate);
         nodes.forEach(RunningNode::stop);
     }
 
     RunningNode node(int id) {
-        return nodes.get(id - 1);
+        return cluster.node(id);
     }
 
     /** The node that leads partition 0 now. */
@@ -215,8 +215,12 @@ final class ReplicatedTopic implements AutoCloseable {
 
     /** Stops all nodes and compares what each replica holds with what was promised, and with the others. */
     void stopAndCompare(Promises promises) throws Exception {
+        stopAndCompare(promises, nodes);
+    }
+
+    void stopAndCompare(Promises promises, List<RunningNode> running) throws Exception {
         List<TopicPartitionInfo> described = describe();
-        stopAll();
+        stopAll(running);
         List<String> broken = new ArrayList<>();
         for (TopicPartitionInfo partition : described) {
             List<ReplicaFiles.Stored> first = null;

@@ -3,6 +3,7 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.ConfigsChanged;
+import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
 import akkord.protocol.config.GroupConfigSchema;
 import akkord.protocol.config.TopicConfigSchema;
@@ -14,6 +15,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.group.GroupName;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.HashMap;
@@ -110,6 +112,9 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> present = state.nodeConfig().getOrDefault(node, Map.of());
             Map<String, String> settings = nodeEdit.apply(present, change);
             refuseIfInvalid(BrokerConfigSchema.validateDynamic(settings));
+            if (node != ALL_NODES) refuseIfInvalid(BrokerBalanceKeys.validateForOneNode(settings.keySet()));
+            if (settings.keySet().stream().anyMatch(BrokerBalanceKeys::has))
+                refuseIfInvalid(Feature.BALANCE.refusalAt(state.featureLevel()));
             if (!settings.equals(present)) nodes.put(node, settings);
         }
 
@@ -180,7 +185,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
 
         /** Where nobody commits, those who are eligible lack nothing still, and may be the last who have it all. */
         private static boolean mayLackRecords(PartitionImage partition, int minInSync) {
-            int enough = Math.min(minInSync, partition.replicas().size());
+            int enough = partition.leastInSync(minInSync);
             boolean mayCommit =
                     partition.hasLeader() && partition.inSyncReplicas().size() >= enough;
             return mayCommit && !partition.eligibleLeaderReplicas().isEmpty();

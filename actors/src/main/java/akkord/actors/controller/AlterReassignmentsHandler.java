@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves partitions to other nodes: the new replicas are added at once, the old ones go when the new are in sync
- * ({@link PartitionChange}). A move can be called off until then.
+ * ({@link PartitionChange}). A move can be called off until then. Either pins the partition, so that the balancer does not undo it.
  */
 final class AlterReassignmentsHandler implements CommandHandler<AlterReassignments, PartitionResults> {
 
@@ -54,10 +54,10 @@ final class AlterReassignmentsHandler implements CommandHandler<AlterReassignmen
         Refusal why = target == null ? unfitToCancel(before) : unfit(target, changed.state());
         if (why != null) return why;
         List<Integer> original = without(before.replicas(), before.addingReplicas());
-        PartitionChange change = leadership.change(topic, before);
-        if (target == null) change.replicas(original, List.of(), List.of());
-        else move(change, original, target);
-        PartitionImage after = change.result();
+        PartitionImage after = leadership
+                .change(topic, before)
+                .reassign(target == null ? original : target)
+                .result();
         Surroundings around = leadership.around(topic);
         if (dropsCopies(before, after, around))
             return invalid("too few of the replicas that would stay are in sync or eligible to lead, of "
@@ -69,13 +69,6 @@ final class AlterReassignmentsHandler implements CommandHandler<AlterReassignmen
                     + " elect a leader uncleanly first");
         changed.put(topic, reassignment.partition().partition(), after);
         return null;
-    }
-
-    private static void move(PartitionChange change, List<Integer> original, List<Integer> target) {
-        List<Integer> adding = without(target, original);
-        List<Integer> removing = without(original, target);
-        List<Integer> all = Stream.concat(target.stream(), removing.stream()).toList();
-        change.replicas(all, adding, removing);
     }
 
     private static @Nullable Refusal unfitToCancel(PartitionImage partition) {

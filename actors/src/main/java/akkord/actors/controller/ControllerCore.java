@@ -14,11 +14,13 @@ import akkord.protocol.controller.ControllerCommand.DeleteAcls;
 import akkord.protocol.controller.ControllerCommand.DeleteTopics;
 import akkord.protocol.controller.ControllerCommand.ElectLeaders;
 import akkord.protocol.controller.ControllerCommand.FindDeletedTopics;
+import akkord.protocol.controller.ControllerCommand.MovePartitions;
 import akkord.protocol.controller.ControllerCommand.Question;
 import akkord.protocol.controller.ControllerCommand.RaiseFeatureLevel;
 import akkord.protocol.controller.ControllerCommand.RegisterNode;
 import akkord.protocol.controller.ControllerCommand.ReportNodeStatus;
 import akkord.protocol.controller.ControllerCommand.ReportReplicas;
+import akkord.protocol.controller.ControllerCommand.UnpinTopic;
 import akkord.protocol.controller.ControllerCommand.UnregisterNode;
 import java.util.List;
 
@@ -51,6 +53,8 @@ public final class ControllerCore {
                 new Row<>(AlterPartitions.class, new AlterPartitionsHandler(rules, replicaRules)),
                 new Row<>(ReportReplicas.class, new ReportReplicasHandler(rules, replicaRules)),
                 new Row<>(ElectLeaders.class, new ElectLeadersHandler(rules, replicaRules)),
+                new Row<>(MovePartitions.class, new MovePartitionsHandler(rules, replicaRules)),
+                new Row<>(UnpinTopic.class, new UnpinTopicHandler(rules, replicaRules)),
                 new Row<>(AlterReassignments.class, new AlterReassignmentsHandler(rules, replicaRules)),
                 new Row<>(AllocateProducerIds.class, new AllocateProducerIdsHandler(rules)));
     }

@@ -27,8 +27,7 @@ final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, 
     public Decision<TopicResults> decide(ControllerState state, CreatePartitions command) {
         Set<String> repeated = Outcomes.repeated(
                 command.topics().stream().map(MorePartitions::topic).toList());
-        ReplicaPlacement placement = new ReplicaPlacement(
-                state.nodes().values(), state.topics().values(), rules.seeds().getAsLong());
+        ReplicaPlacement placement = ReplicaPlacement.of(state, rules);
         PartitionBudget budget = new PartitionBudget(rules.limits(), state.partitionCount());
         Outcomes outcomes = new Outcomes(state);
         List<AddedPartitions> added = new ArrayList<>();
@@ -68,7 +67,7 @@ final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, 
             PartitionBudget budget) {
         int present = topic.partitions().size();
         int count = more.total() - present;
-        int replicas = topic.partitions().get(0).replicas().size();
+        int replicas = topic.partitions().get(0).replicationFactor();
         List<List<Integer>> assignment = more.assignment();
         if (assignment.isEmpty()) {
             checkEnoughNodes(topic.name(), replicas, state);
@@ -79,7 +78,9 @@ final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, 
         budget.take(topic.name(), count);
         Set<Integer> live = state.liveNodes();
         List<PartitionImage> partitions = (assignment.isEmpty() ? placement.place(count, replicas) : assignment)
-                .stream().map(nodes -> Leadership.first(nodes, live)).toList();
+                .stream()
+                        .map(nodes -> Leadership.first(nodes, live).withPinned(!assignment.isEmpty()))
+                        .toList();
         return new AddedPartitions(topic.name(), partitions);
     }
 

@@ -65,10 +65,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
             this.repeated = Outcomes.repeated(
                     command.topics().stream().map(NewTopic::name).toList());
             state.topics().keySet().forEach(name -> namesByCollisionKey.put(TopicName.collisionKey(name), name));
-            this.placement = new ReplicaPlacement(
-                    state.nodes().values(),
-                    state.topics().values(),
-                    rules.seeds().getAsLong());
+            this.placement = ReplicaPlacement.of(state, rules);
             this.budget = new PartitionBudget(rules.limits(), state.partitionCount());
         }
 
@@ -80,7 +77,8 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);
             Set<Integer> live = state.liveNodes();
             List<PartitionImage> partitions = replicas.stream()
-                    .map(nodes -> Leadership.first(nodes, live))
+                    .map(nodes -> Leadership.first(nodes, live)
+                            .withPinned(!topic.assignment().isEmpty()))
                     .toList();
             TopicImage image =
                     new TopicImage(topic.name(), rules.topicIds().get(), topic.internal(), topic.config(), partitions);

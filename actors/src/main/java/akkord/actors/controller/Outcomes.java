@@ -93,9 +93,7 @@ public final class Outcomes {
     }
 
     private static int replicationFactor(TopicImage topic) {
-        return topic.partitions().isEmpty()
-                ? -1
-                : topic.partitions().get(0).replicas().size();
+        return topic.partitions().isEmpty() ? -1 : topic.partitions().get(0).replicationFactor();
     }
 
     private static TopicResult refused(@Nullable String name, @Nullable TopicId id, Refusal why) {

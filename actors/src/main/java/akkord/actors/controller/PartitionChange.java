@@ -36,6 +36,8 @@ final class PartitionChange {
     private int notAgain = PartitionImage.NO_LEADER;
     private int lossy = PartitionImage.NO_LEADER;
     private int unable = PartitionImage.NO_LEADER;
+    private boolean pinned;
+    private boolean balancing;
     private boolean renewed;
     private boolean preferred;
     private boolean unclean;
@@ -71,6 +73,8 @@ final class PartitionChange {
         this.lastKnown = amongReplicas(before.lastKnownLeaders());
         this.adding = before.addingReplicas();
         this.removing = before.removingReplicas();
+        this.pinned = before.pinned();
+        this.balancing = before.balancing();
         this.unclean = around.uncleanElection();
     }
 
@@ -136,7 +140,7 @@ final class PartitionChange {
     }
 
     private boolean isNeeded(int node) {
-        int needed = Math.min(around.minInSync(replicas), replicas.size());
+        int needed = before.leastInSync(around.minInSync(replicas));
         return inSync.contains(node) && inSync.size() == needed && inSync.size() < replicas.size();
     }
 
@@ -191,6 +195,32 @@ final class PartitionChange {
         return this;
     }
 
+    /** As an operator asks: takes the place of any reassignment under way, and pins the partition. */
+    PartitionChange reassign(List<Integer> target) {
+        pinned = true;
+        balancing = false;
+        return towards(target);
+    }
+
+    /** As the balancer asks: the first of {@code target} leads as soon as there is nothing left to copy. */
+    PartitionChange balance(List<Integer> target) {
+        towards(target);
+        balancing = !adding.isEmpty();
+        preferred = !balancing;
+        return this;
+    }
+
+    private PartitionChange towards(List<Integer> target) {
+        List<Integer> original = without(replicas, adding);
+        List<Integer> removed = without(original, target);
+        return replicas(Stream.concat(target.stream(), removed.stream()).toList(), without(target, original), removed);
+    }
+
+    PartitionChange unpin() {
+        pinned = false;
+        return this;
+    }
+
     private List<Integer> amongReplicas(List<Integer> nodes) {
         return nodes.stream().filter(replicas::contains).toList();
     }
@@ -229,7 +259,17 @@ final class PartitionChange {
 
     private PartitionImage image(int leader, int leaderEpoch, int partitionEpoch) {
         return new PartitionImage(
-                leader, leaderEpoch, partitionEpoch, replicas, inSync, eligible, lastKnown, adding, removing);
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                inSync,
+                eligible,
+                lastKnown,
+                adding,
+                removing,
+                pinned,
+                balancing);
     }
 
     /** Not while it would leave fewer copies of what is committed than the topic asks for. */
@@ -239,6 +279,9 @@ final class PartitionChange {
         List<Integer> target = without(replicas, removing);
         boolean enough = staying.size() >= Math.min(around.minInSync(target), target.size());
         if (!enough || staying.isEmpty() || !staying.containsAll(adding)) return false;
+        if (balancing && !around.rules().mayEndMove(target, inSync)) return false;
+        preferred |= balancing;
+        balancing = false;
         replicas = target;
         eligible = without(eligible, removing);
         inSync = staying;
@@ -286,7 +329,7 @@ final class PartitionChange {
     /** It commits from here on, if enough are in sync. */
     private int settled(int leader) {
         int needed = around.rules().enoughInSync(around.minInSync(replicas), leaderCommitsBy);
-        keepEligible(eligible, Math.min(needed, replicas.size()));
+        keepEligible(eligible, image(leader, 0, 0).leastInSync(needed));
         lastKnown = List.of();
         return leader;
     }

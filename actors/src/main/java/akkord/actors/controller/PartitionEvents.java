@@ -170,6 +170,15 @@ final class PartitionEvents {
                             onlyInSyncIn(before, after),
                             "replicas-joined",
                             onlyInSyncIn(after, before))));
+        if (!before.replicas().containsAll(after.replicas()) && !after.balancing())
+            lines.add(new Line(
+                    "reassignment-began", "replicas of ", " are to be " + after.targetReplicas() + why, Map.of()));
+        if (before.isBeingReassigned() && !after.isBeingReassigned())
+            lines.add(new Line(
+                    "reassignment-ended",
+                    "the move of ",
+                    " has ended with the replicas " + after.replicas(),
+                    Map.of()));
         return lines;
     }
 

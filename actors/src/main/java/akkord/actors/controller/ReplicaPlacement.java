@@ -1,5 +1,6 @@
 package akkord.actors.controller;
 
+import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where the replicas of new partitions go. The preferred leader is the live node that leads least, the others
  * are those with the fewest replicas, on racks the partition does not use yet where there are such; nodes that
- * are not up come last. Chance, from the seed, decides between equals, so that the followers of one node's
+ * are not up come last, drained ones just before them.
+ * Chance, from the seed, decides between equals, so that the followers of one node's
  * partitions are not all on one other node.
  */
 final class ReplicaPlacement {
@@ -36,6 +38,15 @@ final class ReplicaPlacement {
                 .sorted(Comparator.comparingInt(candidate -> candidate.node.id()))
                 .toList();
         this.random = new SplittableRandom(seed);
+    }
+
+    static ReplicaPlacement of(ControllerState state, ControllerRules rules) {
+        ReplicaPlacement placement = new ReplicaPlacement(
+                state.nodes().values(), state.topics().values(), rules.seeds().getAsLong());
+        Set<Integer> drained =
+                BalanceSettings.of(rules.settings(), state.nodeConfig()).drained();
+        for (Candidate candidate : placement.candidates) candidate.drained = drained.contains(candidate.node.id());
+        return placement;
     }
 
     /** Distinct node ids for each partition, the preferred leader first; {@code replicas} is at most the nodes' number. */
@@ -61,12 +72,14 @@ final class ReplicaPlacement {
     }
 
     private static final Comparator<Candidate> LEADER = Comparator.comparing(Candidate::isAway)
+            .thenComparing(candidate -> candidate.drained)
             .thenComparingInt(Candidate::leaderships)
             .thenComparingInt(Candidate::replicas);
 
     /** Nodes that name no rack count as each on its own. */
     private static Comparator<Candidate> follower(Set<@Nullable String> racks) {
         return Comparator.comparing(Candidate::isAway)
+                .thenComparing(candidate -> candidate.drained)
                 .thenComparing(candidate -> candidate.node.rack() != null && racks.contains(candidate.node.rack()))
                 .thenComparingInt(Candidate::replicas);
     }
@@ -93,6 +106,7 @@ final class ReplicaPlacement {
     /** A node with what it has so far. */
     private static final class Candidate {
         private final NodeImage node;
+        private boolean drained;
         private int leaderships;
         private int replicas;
 

@@ -45,6 +45,11 @@ class ReplicaRules {
         return replicas.containsAll(replicasBefore);
     }
 
+    /** Nobody has asked for a move of the balancer, so it costs no copy: the old replica stays until all that remain are in sync. */
+    boolean mayEndMove(List<Integer> target, List<Integer> inSync) {
+        return inSync.containsAll(target);
+    }
+
     /** A damaged log goes: what its replica has said before must not bring it back among those who have everything. */
     boolean mayKeepEpochOfDamaged() {
         return false;

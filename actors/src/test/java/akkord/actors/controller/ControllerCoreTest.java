@@ -146,7 +146,8 @@ class ControllerCoreTest {
                         .get(0)
                         .why())
                 .isNull();
-        assertThat(three.partition("t", 0)).isEqualTo(new PartitionImage(3, 0, 0, List.of(3, 1), List.of(3, 1)));
+        assertThat(three.partition("t", 0))
+                .isEqualTo(new PartitionImage(3, 0, 0, List.of(3, 1), List.of(3, 1)).withPinned(true));
         assertThat(three.partition("t", 1).leader()).isEqualTo(2);
     }
 

@@ -26,26 +26,30 @@ class LeadershipTest {
     void theNextInSyncReplicaTakesOverUnderAHigherEpoch() {
         cluster.report(1, NodeStatus.UNREACHABLE);
 
-        assertThat(cluster.partition("t", 0)).isEqualTo(new PartitionImage(2, 1, 1, List.of(1, 2, 3), List.of(2, 3)));
+        assertThat(cluster.partition("t", 0))
+                .isEqualTo(new PartitionImage(2, 1, 1, List.of(1, 2, 3), List.of(2, 3)).withPinned(true));
         assertThat(cluster.partition("u", 0))
                 .as("not concerned")
-                .isEqualTo(new PartitionImage(2, 0, 0, List.of(2), List.of(2)));
+                .isEqualTo(new PartitionImage(2, 0, 0, List.of(2), List.of(2)).withPinned(true));
     }
 
     @Test
     void aFollowersLossLeavesTheLeaderAndItsEpoch() {
         cluster.report(3, NodeStatus.DOWN);
 
-        assertThat(cluster.partition("t", 0)).isEqualTo(new PartitionImage(1, 0, 1, List.of(1, 2, 3), List.of(1, 2)));
+        assertThat(cluster.partition("t", 0))
+                .isEqualTo(new PartitionImage(1, 0, 1, List.of(1, 2, 3), List.of(1, 2)).withPinned(true));
     }
 
     @Test
     void theLastInSyncReplicaKeepsItsPlaceAndLeadsAgainWhenItReturns() {
         cluster.report(2, NodeStatus.DOWN);
-        assertThat(cluster.partition("u", 0)).isEqualTo(new PartitionImage(-1, 1, 1, List.of(2), List.of(2)));
+        assertThat(cluster.partition("u", 0))
+                .isEqualTo(new PartitionImage(-1, 1, 1, List.of(2), List.of(2)).withPinned(true));
 
         cluster.register(node(2, "second", null));
-        assertThat(cluster.partition("u", 0)).isEqualTo(new PartitionImage(2, 2, 2, List.of(2), List.of(2)));
+        assertThat(cluster.partition("u", 0))
+                .isEqualTo(new PartitionImage(2, 2, 2, List.of(2), List.of(2)).withPinned(true));
     }
 
     @Test
@@ -66,14 +70,16 @@ class LeadershipTest {
     void aRestartedNodeLeadsUnderANewEpochWhatOnlyItHas() {
         cluster.register(node(2, "second", null));
 
-        assertThat(cluster.partition("u", 0)).isEqualTo(new PartitionImage(2, 1, 1, List.of(2), List.of(2)));
+        assertThat(cluster.partition("u", 0))
+                .isEqualTo(new PartitionImage(2, 1, 1, List.of(2), List.of(2)).withPinned(true));
     }
 
     @Test
     void aRestartedNodeGivesWayToThoseInSync() {
         cluster.register(node(1, "second", null));
 
-        assertThat(cluster.partition("t", 0)).isEqualTo(new PartitionImage(2, 1, 1, List.of(1, 2, 3), List.of(2, 3)));
+        assertThat(cluster.partition("t", 0))
+                .isEqualTo(new PartitionImage(2, 1, 1, List.of(1, 2, 3), List.of(2, 3)).withPinned(true));
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class SimulatedController {
         EPOCH_KEPT_WHEN_A_REPLICA_GOES,
         EPOCH_KEPT_BY_A_RESTARTED_LEADER,
         WHAT_THE_LEADER_COMMITS_BY_IGNORED,
+        MOVE_ENDS_WHILE_A_REPLICA_LAGS,
         EPOCH_KEPT_WHEN_A_REPLICA_IS_DAMAGED;
 
         /** Whether it takes damaged logs to show it. */
@@ -129,6 +130,11 @@ public final class SimulatedController {
             @Override
             List<Integer> afterLossyRestart(List<Integer> replicas, int node) {
                 return fault == Fault.LOSSY_RESTART_FORGIVEN ? replicas : super.afterLossyRestart(replicas, node);
+            }
+
+            @Override
+            boolean mayEndMove(List<Integer> target, List<Integer> inSync) {
+                return fault == Fault.MOVE_ENDS_WHILE_A_REPLICA_LAGS || super.mayEndMove(target, inSync);
             }
 
             @Override

@@ -22,6 +22,14 @@ class StoredImagesTest {
     }
 
     @Test
+    void aReassignmentStoredBeforeThereWasABalancerIsAnOperators() throws Exception {
+        PartitionImage moved = mapper.readValue("[2,3,4,[1,2],[2],[],[],[1],[2],true]", PartitionImage.class);
+        assertThat(moved.pinned()).isTrue();
+        assertThat(moved.balancing()).isFalse();
+        assertThat(mapper.writeValueAsString(moved)).isEqualTo("[2,3,4,[1,2],[2],[],[],[1],[2],true,false]");
+    }
+
+    @Test
     void aPartitionIsReadAsItWasStored() throws Exception {
         PartitionImage image = new PartitionImage(
                 -1, 3, 4, List.of(2, 1, 5), List.of(), List.of(1), List.of(2), List.of(5), List.of(2));

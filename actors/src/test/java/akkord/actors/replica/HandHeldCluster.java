@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.actors.partition.ControllerChannel;
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;
 import akkord.protocol.controller.ControllerCommand.IsrChange;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;
@@ -56,6 +57,8 @@ final class HandHeldCluster implements AutoCloseable {
     private final BrokerSettings settings;
     private final List<TopicPartition> partitions;
     private PartitionImage decided = new PartitionImage(PartitionImage.NO_LEADER, 0, 0, List.of(), List.of());
+    private Map<String, String> topicConfig = Map.of();
+    private Map<Integer, Map<String, String>> nodeConfig = Map.of();
     private long version;
     private long epochs;
     private int refusedJoins;
@@ -154,6 +157,12 @@ final class HandHeldCluster implements AutoCloseable {
         tellAll();
     }
 
+    synchronized void configure(Map<String, String> ofTopic, Map<String, String> ofAllNodes) {
+        topicConfig = ofTopic;
+        nodeConfig = Map.of(LiveSettings.ALL_NODES, ofAllNodes);
+        tellAll();
+    }
+
     synchronized PartitionImage decided() {
         return decided;
     }
@@ -165,9 +174,9 @@ final class HandHeldCluster implements AutoCloseable {
     /** A node hears what is decided; one that is not told lives in the past. */
     private void tell(ReplicaNode node) {
         TopicImage orders = new TopicImage(
-                PARTITION.topic(), topic, false, Map.of(), Collections.nCopies(partitions.size(), decided));
+                PARTITION.topic(), topic, false, topicConfig, Collections.nCopies(partitions.size(), decided));
         node.image.set(MetadataImage.of(
-                ++version, "test", 1, new HashMap<>(registered), Map.of(orders.name(), orders), Map.of()));
+                ++version, "test", 1, new HashMap<>(registered), Map.of(orders.name(), orders), nodeConfig));
         node.fetchers.imageChanged();
         if (decided.replicas().contains(node.id) && !played.contains(node.id))
             for (TopicPartition partition : partitions)

@@ -6,7 +6,9 @@ enum Kind {
     /** Some write in transactions, too, and some read what is committed. */
     TRANSACTIONS("ReplicatedTransactionsTest"),
     /** Stored records turn into something else, which is found and mended. */
-    BIT_ROT("BitRotTest");
+    BIT_ROT("BitRotTest"),
+    /** The balancer drains nodes, and replaces those that are away. */
+    BALANCE("MovedReplicasTest");
 
     /** Runs them. */
     final String test;

@@ -31,6 +31,7 @@ final class Simulation {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Clients clients;
     private final @Nullable TransactionClients transactions;
+    private final @Nullable Balancing balancing;
     private final Trouble trouble;
     private long steps;
     private long troubleEndsMillis;
@@ -43,13 +44,14 @@ final class Simulation {
         this.kind = kind;
         this.world = new World(seed, traced);
         this.faults = faults;
-        this.scenario = Scenario.draw(world);
+        this.scenario = Scenario.draw(world, kind);
         this.network = new Network(world, scenario);
         this.truth = new Truth(this);
         this.controllers = new Controllers(world, faults.controller(), this::onRecorded, this::publish);
         for (int id = 1; id <= scenario.nodes(); id++) nodes.add(new SimulatedNode(id, this));
         this.clients = new Clients(this);
         this.transactions = kind == Kind.TRANSACTIONS ? new TransactionClients(this) : null;
+        this.balancing = kind == Kind.BALANCE ? new Balancing(this) : null;
         this.trouble = new Trouble(this);
     }
 
@@ -69,11 +71,13 @@ final class Simulation {
         world.tell(() -> scenario.toString());
         begin();
         trouble.start();
+        if (balancing != null) balancing.start();
         troubleEndsMillis = world.nowMillis() + scenario.chaosMillis();
         runUntil(scenario.chaosMillis());
         world.tell(() -> "everything heals");
         trouble.heal();
         long deadline = world.nowMillis() + HEALING_MILLIS_MAX;
+        if (balancing != null) balancing.end();
         clients.end();
         if (transactions != null) transactions.end();
         while (!isHealed()) {
@@ -85,6 +89,10 @@ final class Simulation {
     /** So many wait to be acknowledged that a replica takes no more for a moment. */
     boolean isCrowded() {
         return world.nowMillis() < troubleEndsMillis && world.chance(0.02);
+    }
+
+    boolean hasOperator() {
+        return balancing == null || balancing.hasOperator;
     }
 
     private void begin() {
@@ -127,6 +135,7 @@ final class Simulation {
     }
 
     private void onRecorded(MetadataImage image) {
+        if (balancing != null) balancing.check(truth.recorded(), image);
         truth.recorded(image);
         truth.registrationsRecorded(nodes);
     }
@@ -142,9 +151,11 @@ final class Simulation {
     private boolean isHealed() {
         PartitionImage partition = truth.partition();
         if (transactions != null && !transactions.areDone()) return false;
+
         if (!clients.areDone() || !partition.hasLeader() || partition.isBeingReassigned()) return false;
         if (partition.inSyncReplicas().size() != partition.replicas().size()) return false;
         if (nodes.stream().anyMatch(node -> node.holdsReplica() && node.log.hasRot())) return false;
+        if (balancing != null && !balancing.isDone()) return false;
         boolean up = truth.recorded().nodes().values().stream().allMatch(node -> node.status() == NodeStatus.UP);
         SimulatedNode leader = node(partition.leader());
         return up

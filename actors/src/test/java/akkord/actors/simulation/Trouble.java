@@ -228,7 +228,7 @@ final class Trouble {
     }
 
     private void reassign() {
-        if (over) return;
+        if (over || !simulation.hasOperator()) return;
         List<Integer> all = new ArrayList<>();
         simulation.nodes().forEach(node -> all.add(node.id));
         if (all.size() == simulation.scenario.replicas()) return;

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class SegmentReader implements LogReader {
 
     private volatile Supplier<LogState> states;
     private final TimeSearch times;
+    private final LongAdder bytesRead = new LongAdder();
     private volatile EpochCheckpoint epochs;
 
     /** Its files may be gone, or those of another log that was made in its place. */
@@ -52,7 +54,14 @@ final class SegmentReader implements LogReader {
 
     @Override
     public LogSlice read(long offset, long below, int maxBytes, boolean atLeastOneBatch) throws IOException {
-        return looked(state -> read(state, offset, below, maxBytes, atLeastOneBatch));
+        LogSlice slice = looked(state -> read(state, offset, below, maxBytes, atLeastOneBatch));
+        if (slice.length() > 0) bytesRead.add(slice.length());
+        return slice;
+    }
+
+    @Override
+    public long bytesRead() {
+        return bytesRead.sum();
     }
 
     /** What looks like damage is none when the owner has cut or dropped what was being read. */

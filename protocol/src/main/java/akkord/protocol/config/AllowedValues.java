@@ -75,6 +75,24 @@ public sealed interface AllowedValues {
         }
     }
 
+    /** Ids of nodes. */
+    record NodeIds() implements AllowedValues {
+        private static final Pattern ID = Pattern.compile("0|[1-9]\\d{0,9}");
+
+        @Override
+        public boolean allows(Object value) {
+            return ((List<?>) value)
+                    .stream()
+                            .map(String::valueOf)
+                            .allMatch(id -> ID.matcher(id).matches() && Long.parseLong(id) <= Integer.MAX_VALUE);
+        }
+
+        @Override
+        public String phrase() {
+            return "of node ids";
+        }
+    }
+
     /** Replicas whose replication is throttled: {@code *}, or pairs {@code partition:node}. */
     record ThrottledReplicas() implements AllowedValues {
         private static final Pattern PAIR = Pattern.compile("\\d{1,9}:\\d{1,9}");

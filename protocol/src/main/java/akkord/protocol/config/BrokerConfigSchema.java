@@ -84,6 +84,7 @@ public final class BrokerConfigSchema {
         Stream.of(
                         BrokerLogKeys.ALL,
                         BrokerNetworkKeys.ALL,
+                        BrokerBalanceKeys.ALL,
                         BrokerGroupKeys.ALL,
                         BrokerShareKeys.ALL,
                         BrokerAuthorizerKeys.ALL,

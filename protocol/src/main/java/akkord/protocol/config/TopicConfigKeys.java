@@ -82,7 +82,8 @@ final class TopicConfigKeys {
             key("follower.replication.throttled.replicas", LIST, "", """
                     Follower replicas to which the follower's replication quota applies, as `partition:node` pairs, or \
                     `*` for all.""")
-                    .allowing(new AllowedValues.ThrottledReplicas()),
+                    .allowing(new AllowedValues.ThrottledReplicas())
+                    .inEffect(),
             key("index.interval.bytes", INT, "4096", """
                     About how many bytes of log lie between two entries of the offset index. Smaller: quicker seeks, \
                     larger indexes.""")
@@ -91,7 +92,9 @@ final class TopicConfigKeys {
                     .inEffect(),
             key("leader.replication.throttled.replicas", LIST, "", """
                     Leader replicas to which the leader's replication quota applies, as `partition:node` pairs, or `*` \
-                    for all.""").allowing(new AllowedValues.ThrottledReplicas()),
+                    for all.""")
+                    .allowing(new AllowedValues.ThrottledReplicas())
+                    .inEffect(),
             key(
                             "local.retention.bytes",
                             LONG,

@@ -197,6 +197,19 @@ public sealed interface ControllerCommand extends ControllerMessage {
     /** @param replicas the nodes that shall hold the partition, the preferred leader first */
     record Reassignment(TopicPartition partition, @Nullable List<Integer> replicas) {}
 
+    /** The balancer's moves. Each is made only if nothing of its partition has changed since it was planned. */
+    record MovePartitions(List<PartitionMove> moves, ActorRef<PartitionsMoved> replyTo)
+            implements Question<PartitionsMoved> {}
+
+    /** @param target as many replicas as the partition has, the preferred leader first */
+    record PartitionMove(TopicId topic, int partition, int partitionEpoch, List<Integer> target) {}
+
+    /** @param made for each move, in their order @param version the metadata version that shows them */
+    record PartitionsMoved(List<Boolean> made, long version) implements ControllerMessage {}
+
+    /** Leaves it to the balancer again where the replicas of a topic are. */
+    record UnpinTopic(String topic, ActorRef<TopicResults> replyTo) implements Question<TopicResults> {}
+
     /** One outcome for each partition. */
     record PartitionResults(List<PartitionResult> results) implements ControllerMessage {}
 

@@ -1,6 +1,7 @@
 package akkord.protocol.metadata;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  *     or the others, who lacks least first, where that came back with nothing; or empty
  * @param addingReplicas node ids among the replicas that a reassignment adds
  * @param removingReplicas node ids among the replicas that go when the added ones are in sync
+ * @param pinned whether an operator has chosen the replicas: the balancer takes them off drained and gone nodes only. An older
+ *     Akkord stored in this place whether a reassignment was under way, which was always an operator's
+ * @param balancing whether the reassignment under way is the balancer's
  */
 @JsonFormat(shape = JsonFormat.Shape.ARRAY)
 public record PartitionImage(
@@ -30,7 +34,9 @@ public record PartitionImage(
         List<Integer> eligibleLeaderReplicas,
         List<Integer> lastKnownLeaders,
         List<Integer> addingReplicas,
-        List<Integer> removingReplicas) {
+        List<Integer> removingReplicas,
+        boolean pinned,
+        boolean balancing) {
 
     public static final int NO_LEADER = -1;
 
@@ -43,6 +49,31 @@ public record PartitionImage(
         removingReplicas = orEmpty(removingReplicas);
     }
 
+    /** One that is neither pinned nor moved by the balancer. */
+    public PartitionImage(
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> replicas,
+            List<Integer> inSyncReplicas,
+            List<Integer> eligibleLeaderReplicas,
+            List<Integer> lastKnownLeaders,
+            List<Integer> addingReplicas,
+            List<Integer> removingReplicas) {
+        this(
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                inSyncReplicas,
+                eligibleLeaderReplicas,
+                lastKnownLeaders,
+                addingReplicas,
+                removingReplicas,
+                false,
+                false);
+    }
+
     /** One without a reassignment, whose in-sync replicas are enough. */
     public PartitionImage(
             int leader, int leaderEpoch, int partitionEpoch, List<Integer> replicas, List<Integer> inSyncReplicas) {
@@ -53,6 +84,55 @@ public record PartitionImage(
         return leader != NO_LEADER;
     }
 
+    public PartitionImage withPinned(boolean newPinned) {
+        return new PartitionImage(
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                inSyncReplicas,
+                eligibleLeaderReplicas,
+                lastKnownLeaders,
+                addingReplicas,
+                removingReplicas,
+                newPinned,
+                balancing);
+    }
+
+    /** Without those that a reassignment adds. */
+    public int replicationFactor() {
+        return replicas.size() - addingReplicas.size();
+    }
+
+    /** The replicas once the reassignment under way, if any, has ended. */
+    public List<Integer> targetReplicas() {
+        if (removingReplicas.isEmpty()) return replicas;
+        return replicas.stream()
+                .filter(node -> !removingReplicas.contains(node))
+                .toList();
+    }
+
+    /** Added replicas that have not caught up yet. */
+    public List<Integer> copyingReplicas() {
+        if (addingReplicas.isEmpty()) return addingReplicas;
+        return addingReplicas.stream()
+                .filter(node -> !inSyncReplicas.contains(node))
+                .toList();
+    }
+
+    /** {@code min.insync.replicas}, but no more than there are. Producers never wait for a copy that the balancer has begun. */
+    public int leastInSync(int minInsyncReplicas) {
+        return Math.min(minInsyncReplicas, balancing ? replicationFactor() : replicas.size());
+    }
+
+    /** Whether that node is known to have every committed record, or to lack the least. */
+    public boolean reliesOn(int node) {
+        return inSyncReplicas.contains(node)
+                || eligibleLeaderReplicas.contains(node)
+                || lastKnownLeaders.contains(node);
+    }
+
+    @JsonIgnore
     public boolean isBeingReassigned() {
         return !addingReplicas.isEmpty() || !removingReplicas.isEmpty();
     }

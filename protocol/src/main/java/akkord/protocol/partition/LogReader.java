@@ -49,6 +49,11 @@ public interface LogReader {
         return List.of();
     }
 
+    /** Bytes in all slices that {@link #read} has given since the log was opened. */
+    default long bytesRead() {
+        return 0;
+    }
+
     /** Bytes in all segments. */
     long sizeBytes();
 

@@ -27,6 +27,8 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.transaction.TransactionAccess;
+import akkord.sharding.balance.BalanceContext;
+import akkord.sharding.balance.BalancerHost;
 import akkord.sharding.data.DataFolders;
 import akkord.sharding.data.RememberedNodes;
 import akkord.sharding.event.ClusterLog;
@@ -181,6 +183,15 @@ final class NodeStart {
         groups.transactions(transactions.access());
         coordinators.set(transactions.access());
         CompletionStage<?> journal = membership.startJournal(joined, control);
+        BalanceContext balance = new BalanceContext(
+                settings.nodeId(),
+                broker,
+                cache,
+                partitions.local(),
+                logs.join(),
+                control.link(),
+                events,
+                new JournalPeers(actors)::addressOf);
         DoorContext inside = new DoorContext(
                 settings.nodeId(),
                 partitions.local(),
@@ -192,7 +203,8 @@ final class NodeStart {
                 events,
                 live,
                 logs.join(),
-                Version.TEXT);
+                Version.TEXT,
+                BalancerHost.start(actors, balance));
         CompletableFuture<GrpcDoor> grpc = CompletableFuture.supplyAsync(
                 () -> GrpcDoor.prepare(actors, inside, settings.host(), addresses.grpcPort()), BESIDE);
         groups.deadLetters(grpc.thenApply(GrpcDoor::deadLetters));

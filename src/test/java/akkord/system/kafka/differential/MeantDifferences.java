@@ -30,6 +30,11 @@ final class MeantDifferences {
                     ALL_OF_A_NODE,
                     ".*/configs\\[replica\\.alter\\.log\\.dirs\\.io\\.max\\.bytes\\.per\\.second\\].*",
                     "Kafka does not list it"),
+            new Meant(ALL_OF_A_NODE, ".*/configs\\[balance\\..*", "a setting of Akkord's own"),
+            new Meant(
+                    ALL_OF_A_NODE,
+                    ".*/configs\\[(leader|follower)\\.replication\\.throttled\\.rate\\].*",
+                    "Kafka does not list it"),
             new Meant("log folders", ".*/partitionSize", "records that were deleted take no space any more"),
             new Meant(
                     ANY,

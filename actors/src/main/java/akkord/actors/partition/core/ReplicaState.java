@@ -69,7 +69,7 @@ public record ReplicaState(
 
     /** What the topic asks for; a partition of few replicas is not asked for more of them, as in Kafka. */
     int leastInSync() {
-        return Math.min(minInsyncReplicas, image.replicas().size());
+        return image.leastInSync(minInsyncReplicas);
     }
 
     ReplicaState opened(ReplicaEvent.LogOpened log) {

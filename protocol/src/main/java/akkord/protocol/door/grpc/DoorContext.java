@@ -1,5 +1,6 @@
 package akkord.protocol.door.grpc;
 
+import akkord.protocol.balance.BalanceAccess;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
@@ -23,7 +24,36 @@ public record DoorContext(
         ClusterEvents events,
         LiveSettings settings,
         LogFolders folders,
-        String version) {
+        String version,
+        BalanceAccess balance) {
+
+    /** Of a node without a balancer. */
+    public DoorContext(
+            int nodeId,
+            LocalPartitions partitions,
+            MetadataCache metadata,
+            ControllerAccess controller,
+            GroupAccess groups,
+            ShareAccess shares,
+            TransactionAccess transactions,
+            ClusterEvents events,
+            LiveSettings settings,
+            LogFolders folders,
+            String version) {
+        this(
+                nodeId,
+                partitions,
+                metadata,
+                controller,
+                groups,
+                shares,
+                transactions,
+                events,
+                settings,
+                folders,
+                version,
+                BalanceAccess.NONE);
+    }
 
     /** The node's settings as they are now. */
     BrokerSettings broker() {

@@ -13,6 +13,7 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.door.grpc.backup.BackupContext;
 import akkord.protocol.door.grpc.backup.BackupsService;
+import akkord.protocol.door.grpc.balance.BalanceService;
 import akkord.protocol.door.grpc.consume.ConsumeCall;
 import akkord.protocol.door.grpc.consume.ConsumeContext;
 import akkord.protocol.door.grpc.consume.ConsumeSettings;
@@ -32,6 +33,8 @@ import akkord.protocol.grpc.health.v1.Health;
 import akkord.protocol.grpc.health.v1.HealthHandlerFactory;
 import akkord.protocol.grpc.v1.Backups;
 import akkord.protocol.grpc.v1.BackupsHandlerFactory;
+import akkord.protocol.grpc.v1.Balance;
+import akkord.protocol.grpc.v1.BalanceHandlerFactory;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterHandlerFactory;
 import akkord.protocol.grpc.v1.Consumer;
@@ -81,6 +84,7 @@ final class GrpcServices {
                 Groups.name,
                 Consumer.name,
                 Transactions.name,
+                Balance.name,
                 Features.name,
                 Backups.name,
                 Cluster.name));
@@ -111,6 +115,14 @@ final class GrpcServices {
                 FeaturesHandlerFactory.create(
                         new FeaturesService(context.metadata(), context.controller()), failures, system),
                 BackupsHandlerFactory.create(backups(system, context), failures, system),
+                BalanceHandlerFactory.create(
+                        new BalanceService(
+                                context.metadata(),
+                                context.controller(),
+                                context.balance(),
+                                context.settings().file()),
+                        failures,
+                        system),
                 HealthHandlerFactory.create(health, failures, system),
                 ServerReflection.create(
                         List.of(
@@ -122,6 +134,7 @@ final class GrpcServices {
                                 Transactions.description,
                                 Consumer.description,
                                 Cluster.description,
+                                Balance.description,
                                 Features.description,
                                 Backups.description,
                                 Health.description),

@@ -148,7 +148,7 @@ final class TopicsService implements Topics {
                 .setReplicationFactor(
                         topic.partitions().isEmpty()
                                 ? 0
-                                : topic.partitions().get(0).replicas().size())
+                                : topic.partitions().get(0).replicationFactor())
                 .setInternal(topic.internal())
                 .build();
     }

@@ -57,7 +57,7 @@ final class ReplicaFetch {
         }
         pass.putBack();
         PendingFetch pending = new PendingFetch(1, this::ready);
-        await(pending, leftNanos);
+        await(pending, Math.min(leftNanos, pass.throttledNanos()));
         pass.awaitMoreThan(pending);
     }
 

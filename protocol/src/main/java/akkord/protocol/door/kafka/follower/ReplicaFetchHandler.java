@@ -32,6 +32,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
 
     private final FetchContext context;
     private final Leaders leaders;
+    private final LeaderThrottle throttle;
     private final RequestHandler<FetchRequestData> consumers;
     private final long idleNanos;
     private final ReplicaSessions sessions = new ReplicaSessions(SESSIONS_MAX);
@@ -39,6 +40,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
     public ReplicaFetchHandler(FetchContext context, Leaders leaders, RequestHandler<FetchRequestData> consumers) {
         this.context = context;
         this.leaders = leaders;
+        this.throttle = new LeaderThrottle(context);
         this.consumers = consumers;
         this.idleNanos =
                 TimeUnit.MILLISECONDS.toNanos(context.settings().number("replica.lag.time.max.ms") / IDLE_TOLD_PER_LAG);
@@ -97,7 +99,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
             return;
         }
         FetchTerms terms = FetchTerms.of(request, Integer.MAX_VALUE);
-        ReplicaFetchRound idle = new ReplicaFetchRound(context, leaders, session, terms);
+        ReplicaFetchRound idle = new ReplicaFetchRound(context, leaders, throttle, session, terms);
         idle.tellOfIdle(session.idle(System.nanoTime(), idleNanos));
         idle.tellOfIdle(session.missed(context.metadata().image(), System.nanoTime()));
         fetch(call, session, terms);
@@ -108,6 +110,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
     }
 
     private void fetch(Call call, ReplicaSession session, FetchTerms terms) {
-        new ReplicaFetch(call, session, terms, () -> new ReplicaFetchRound(context, leaders, session, terms)).run();
+        new ReplicaFetch(call, session, terms, () -> new ReplicaFetchRound(context, leaders, throttle, session, terms))
+                .run();
     }
 }

@@ -1,6 +1,5 @@
 package akkord.protocol.door.kafka.follower;
 
-import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.kafka.connection.SliceRecords;
 import akkord.protocol.door.kafka.fetch.FetchContext;
 import akkord.protocol.door.kafka.fetch.FetchRound;
@@ -8,6 +7,7 @@ import akkord.protocol.door.kafka.fetch.FetchTerms;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.FollowerAgreement;
 import akkord.protocol.partition.LogAnswer;
@@ -43,18 +43,22 @@ final class ReplicaFetchRound {
 
     private final FetchContext context;
     private final Leaders leaders;
+    private final LeaderThrottle throttle;
     private final ReplicaSession session;
     private final FetchTerms terms;
     private final List<Read> reads = new ArrayList<>();
     private final List<Leaders.Found.Leader> read = new ArrayList<>();
     private long bytes;
     private boolean urgent;
+    private long throttledNanos = Long.MAX_VALUE;
 
     record Read(ReplicaTarget target, PartitionData data) {}
 
-    ReplicaFetchRound(FetchContext context, Leaders leaders, ReplicaSession session, FetchTerms terms) {
+    ReplicaFetchRound(
+            FetchContext context, Leaders leaders, LeaderThrottle throttle, ReplicaSession session, FetchTerms terms) {
         this.context = context;
         this.leaders = leaders;
+        this.throttle = throttle;
         this.session = session;
         this.terms = terms;
     }
@@ -63,10 +67,25 @@ final class ReplicaFetchRound {
     ReplicaFetchRound run() {
         for (ReplicaTarget target : session.due()) {
             if (bytes >= terms.bytesMax() && bytes > 0 && !target.isMoved()) continue;
+            if (!target.isMoved() && target.throttledNanos() > 0) {
+                holdBack(target);
+                continue;
+            }
             session.taken(target);
             reads.add(new Read(target, read(target)));
         }
         return this;
+    }
+
+    /** It stays due. */
+    private void holdBack(ReplicaTarget target) {
+        session.again(target);
+        throttledNanos = Math.min(throttledNanos, target.throttledNanos());
+    }
+
+    /** When a throttle may let go what it has held back; {@link Long#MAX_VALUE}: nothing was. */
+    long throttledNanos() {
+        return throttledNanos;
     }
 
     List<Read> reads() {
@@ -142,7 +161,9 @@ final class ReplicaFetchRound {
         Leaders.Found found = find(target);
         if (found instanceof Leaders.Found.Refused refused) return refusal(target, refused.why());
         Leaders.Found.Leader leader = (Leaders.Found.Leader) found;
-        if (!isReplica(leader.view().partition())) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
+        MetadataImage image = context.metadata().image();
+        PartitionImage partition = image.partition(leader.view().partition()).orElse(null);
+        if (partition == null || !isReplica(image, partition)) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
         PartitionData data = offsets(target, leader.view());
         FollowerAgreement agreement = agreement(leader, target.wanted());
         boolean agreed = agreement == FollowerAgreement.Agreed.AGREED;
@@ -153,7 +174,35 @@ final class ReplicaFetchRound {
         if (moved) tell(leader, target.wanted());
         // whoever had them deleted waits for this follower, which may have nothing else to hear of for days
         if (target.lacksLogStart(leader.view().logStartOffset())) urgent = true;
-        LogAnswer<LogSlice> answer = slice(leader, target.wanted());
+        if (!partition.inSyncReplicas().contains(session.node()))
+            return catchUp(image, partition, leader, target, data);
+        target.caughtUp();
+        return withRecords(leader, target, data, Integer.MAX_VALUE);
+    }
+
+    private PartitionData catchUp(
+            MetadataImage image,
+            PartitionImage partition,
+            Leaders.Found.Leader leader,
+            ReplicaTarget target,
+            PartitionData data) {
+        CatchUp catchUp = target.catchUp(throttle, session.node());
+        int allowance =
+                catchUp.allowance(image, partition, leader, target.wanted().fetchOffset(), System.nanoTime());
+        if (allowance == 0) {
+            holdBack(target);
+            return data;
+        }
+        long before = bytes;
+        PartitionData answer = withRecords(leader, target, data, allowance);
+        // put back, it would be counted twice
+        if (catchUp.sent(bytes - before, leader.view().logEndOffset())) urgent = true;
+        return answer;
+    }
+
+    private PartitionData withRecords(
+            Leaders.Found.Leader leader, ReplicaTarget target, PartitionData data, int bytesMax) {
+        LogAnswer<LogSlice> answer = slice(leader, target.wanted(), bytesMax);
         if (answer instanceof LogAnswer.Given<LogSlice> given) take(given.value(), leader, target, data);
         // It was in range a moment ago: the next fetch sees what has become of the log.
         else if (answer instanceof LogAnswer.OutOfRange) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
@@ -187,18 +236,15 @@ final class ReplicaFetchRound {
     }
 
     /** A node that was not assigned a replica, or a former life of one that was, is not in a position to confirm anything. */
-    private boolean isReplica(TopicPartition partition) {
-        MetadataImage image = context.metadata().image();
+    private boolean isReplica(MetadataImage image, PartitionImage partition) {
         NodeImage follower = image.nodes().get(session.node());
         return follower != null
                 && follower.epoch() == session.nodeEpoch()
-                && image.partition(partition)
-                        .filter(known -> known.replicas().contains(session.node()))
-                        .isPresent();
+                && partition.replicas().contains(session.node());
     }
 
-    private LogAnswer<LogSlice> slice(Leaders.Found.Leader leader, FetchPartition wanted) {
-        int atMost = terms.roomFor(wanted, bytes);
+    private LogAnswer<LogSlice> slice(Leaders.Found.Leader leader, FetchPartition wanted, int bytesMax) {
+        int atMost = Math.min(bytesMax, terms.roomFor(wanted, bytes));
         long end = leader.view().logEndOffset();
         return leader.ask(() -> leader.log().read(wanted.fetchOffset(), end, atMost, bytes == 0));
     }

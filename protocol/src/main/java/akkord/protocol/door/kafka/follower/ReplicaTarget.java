@@ -15,6 +15,7 @@ final class ReplicaTarget {
     private FetchPartition wanted;
     private boolean moved = true;
     private @Nullable PendingFetch watch;
+    private @Nullable CatchUp catchUp;
 
     /** The offset from which it was last given records; -1: never. */
     private long givenFrom = -1;
@@ -87,5 +88,20 @@ final class ReplicaTarget {
     boolean isNews(PartitionData data) {
         if (data.records() != null && data.records().sizeInBytes() > 0) givenFrom = wanted.fetchOffset();
         return told.isNews(data);
+    }
+
+    /** The follower is not in sync. */
+    CatchUp catchUp(LeaderThrottle throttle, int follower) {
+        if (catchUp == null) catchUp = new CatchUp(throttle, follower, System.nanoTime());
+        return catchUp;
+    }
+
+    void caughtUp() {
+        catchUp = null;
+    }
+
+    /** For how long a throttle holds its records back; 0 or less: none does. */
+    long throttledNanos() {
+        return catchUp == null ? 0 : catchUp.waitNanos(System.nanoTime());
     }
 }

@@ -30,18 +30,25 @@ final class FetchEnvironment {
 
     private final ReplicaFetchSettings settings;
     private final EventLoop loop;
+    private final FollowerThrottle throttle;
     private final int nodeId;
     private final MetadataCache metadata;
 
     FetchEnvironment(ReplicaFetchSettings settings, EventLoop loop, int nodeId, MetadataCache metadata) {
         this.settings = settings;
         this.loop = loop;
+        this.throttle = new FollowerThrottle(
+                loop, nodeId, metadata, settings.throttledBytesPerSecond(), settings.partitionBytesMax());
         this.nodeId = nodeId;
         this.metadata = metadata;
     }
 
     ReplicaFetchSettings settings() {
         return settings;
+    }
+
+    FollowerThrottle throttle() {
+        return throttle;
     }
 
     EventLoop loop() {

@@ -93,7 +93,8 @@ final class FetchSessionState {
                             .setFetchOffset(followed.position().fetchOffset())
                             .setLogStartOffset(followed.position().logStartOffset())
                             .setLastFetchedEpoch(followed.position().lastFetchedEpoch())
-                            .setPartitionMaxBytes(settings.partitionBytesMax()));
+                            .setPartitionMaxBytes(
+                                    followed.portion() > 0 ? followed.portion() : settings.partitionBytesMax()));
         }
         return new ArrayList<>(topics.values());
     }

@@ -32,6 +32,9 @@ final class FollowedPartition {
     private long askedIn;
     private int failures;
     private long notBeforeNanos;
+    private long leadersHighWatermark = Long.MAX_VALUE;
+    private int portion;
+    private int prepaid;
 
     FollowedPartition(
             TopicPartition partition, TopicId topic, FetchPosition position, ActorRef<PartitionCommand> replica) {
@@ -101,5 +104,31 @@ final class FollowedPartition {
 
     void succeeded() {
         failures = 0;
+    }
+
+    void setLeadersHighWatermark(long offset) {
+        leadersHighWatermark = offset;
+    }
+
+    /** Whether it lacks committed records, or has not heard of its leader yet. */
+    boolean isBehind() {
+        return position.fetchOffset() < leadersHighWatermark;
+    }
+
+    /** The bytes that the throttle lets it ask for; 0: it is not throttled. */
+    int portion() {
+        return portion;
+    }
+
+    void setPortion(int bytes) {
+        portion = bytes;
+        prepaid = bytes;
+    }
+
+    /** What the throttle has counted before it came; once. */
+    int takePrepaid() {
+        int bytes = prepaid;
+        prepaid = 0;
+        return bytes;
     }
 }

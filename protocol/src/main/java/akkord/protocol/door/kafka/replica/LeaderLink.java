@@ -112,6 +112,12 @@ final class LeaderLink implements PeerChannel.Listener {
     private void ask(FollowedPartition follower) {
         if (followed.get(follower.key()) != follower) return;
         follower.become(Stage.TO_ASK);
+        if (!toAsk.contains(follower)) environment.throttle().admit(follower, this);
+        else sendSoon();
+    }
+
+    /** The throttle has let it pass. */
+    void askNow(FollowedPartition follower) {
         toAsk.add(follower);
         sendSoon();
     }
@@ -120,6 +126,7 @@ final class LeaderLink implements PeerChannel.Listener {
         if (!followed.remove(follower.key(), follower)) return;
         toAsk.remove(follower);
         busy.remove(follower);
+        environment.throttle().forget(follower);
         session.forget(follower.key());
         sendSoon();
     }
@@ -212,6 +219,7 @@ final class LeaderLink implements PeerChannel.Listener {
                 new TopicId(topic.getMostSignificantBits(), topic.getLeastSignificantBits()), data.partitionIndex());
         FollowedPartition follower = followed.get(key);
         if (follower == null || follower.stage() != Stage.ASKED || follower.askedIn() > answeredCount) return;
+        environment.throttle().answered(follower, data);
         if (isEarly(follower, data)) {
             askIn(pause(follower), follower);
             return;

@@ -18,6 +18,7 @@ import java.time.Duration;
  * @param pauseMax after many
  * @param answerTimeout without an answer for so long, the connection is given up
  * @param gatherMax how long a fetch waits for partitions that are still busy with what they were given last
+ * @param throttledBytesPerSecond {@code follower.replication.throttled.rate} of the node's file
  */
 public record ReplicaFetchSettings(
         Transport transport,
@@ -31,10 +32,41 @@ public record ReplicaFetchSettings(
         Duration connectTimeout,
         Duration answerTimeout,
         Duration gatherMax,
-        int receiveBufferBytes) {
+        int receiveBufferBytes,
+        long throttledBytesPerSecond) {
 
     /** Twice what one partition takes of a request, its topic's id included: room for all that is said once. */
     private static final int REQUEST_BYTES_PER_PARTITION = 128;
+
+    /** Without a throttle. */
+    public ReplicaFetchSettings(
+            Transport transport,
+            int partitionBytesMax,
+            int answerBytesMax,
+            int partitionsMax,
+            int bytesMin,
+            Duration waitMax,
+            Duration pauseMin,
+            Duration pauseMax,
+            Duration connectTimeout,
+            Duration answerTimeout,
+            Duration gatherMax,
+            int receiveBufferBytes) {
+        this(
+                transport,
+                partitionBytesMax,
+                answerBytesMax,
+                partitionsMax,
+                bytesMin,
+                waitMax,
+                pauseMin,
+                pauseMax,
+                connectTimeout,
+                answerTimeout,
+                gatherMax,
+                receiveBufferBytes,
+                Long.MAX_VALUE);
+    }
 
     /** @param config the whole configuration of the node */
     public static ReplicaFetchSettings of(Config config, BrokerSettings broker) {
@@ -54,6 +86,7 @@ public record ReplicaFetchSettings(
                 own.getDuration("connect-timeout"),
                 Duration.ofMillis(broker.integer("replica.socket.timeout.ms")),
                 own.getDuration("gather-max"),
-                broker.integer("replica.socket.receive.buffer.bytes"));
+                broker.integer("replica.socket.receive.buffer.bytes"),
+                broker.number("follower.replication.throttled.rate"));
     }
 }

@@ -28,8 +28,7 @@ final class ListPartitionReassignmentsHandler implements RequestHandler<ListPart
         ListPartitionReassignmentsResponseData response = new ListPartitionReassignmentsResponseData();
         List<ListPartitionReassignmentsTopics> wanted = request.topics();
         if (wanted == null) {
-            for (TopicImage topic : image.topics().values())
-                add(response, topic, IntStream.range(0, topic.partitions().size()));
+            for (TopicImage topic : image.topics().values()) add(response, topic, ofOperators(topic));
         } else {
             for (ListPartitionReassignmentsTopics topic : wanted)
                 image.topic(topic.name())
@@ -41,6 +40,12 @@ final class ListPartitionReassignmentsHandler implements RequestHandler<ListPart
                                         .distinct()));
         }
         call.answer(response);
+    }
+
+    /** Kafka's tool neither begins a reassignment nor lifts its throttles while it sees another: the balancer must not be in its way. */
+    private static IntStream ofOperators(TopicImage topic) {
+        return IntStream.range(0, topic.partitions().size())
+                .filter(number -> !topic.partitions().get(number).balancing());
     }
 
     private static void add(ListPartitionReassignmentsResponseData response, TopicImage topic, IntStream partitions) {

@@ -1,0 +1,176 @@
+package akkord.actors.balance;
+
+import akkord.protocol.balance.BalanceMessage.Loads;
+import akkord.protocol.balance.BalanceSettings;
+import akkord.protocol.balance.BalanceStatus;
+import akkord.protocol.controller.ControllerCommand.PartitionMove;
+import akkord.protocol.controller.ControllerCommand.PartitionsMoved;
+import akkord.protocol.metadata.MetadataImage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when to plan, and lets the first moves of each plan begin. No plan is kept: what is under way stands in the image, so the
+ * balancer of the next controller goes on where this one ends.
+ */
+public final class Balancer {
+    private final BalanceLimits limits;
+    private final NodeHistory nodes;
+    private final PlanRules rules;
+    private final LoadHistory loads;
+    private final MoveHistory history;
+    private final BalanceEvents story;
+
+    private List<Move> proposed = List.of();
+    private @Nullable Occasion planned;
+    private long nextPlanMillis;
+    private long awaitedVersion;
+    private boolean requested;
+    private boolean busy;
+
+    /** A change of any of these is worth a new plan. @param version of the image while moves are under way, else 0 */
+    private record Occasion(
+            BalanceSettings settings,
+            Set<Integer> registered,
+            Set<Integer> overdue,
+            long nodesChangedMillis,
+            boolean evensOut,
+            long version) {}
+
+    /** Takes the lines for the cluster's log. */
+    public interface Story {
+        void tell(String kind, String message, Map<String, String> details);
+    }
+
+    public Balancer(BalanceLimits limits, NodeHistory nodes, Story story) {
+        this(limits, nodes, story, PlanRules.STANDARD);
+    }
+
+    Balancer(BalanceLimits limits, NodeHistory nodes, Story story, PlanRules rules) {
+        this.limits = limits;
+        this.nodes = nodes;
+        this.rules = rules;
+        this.loads = new LoadHistory(limits.trafficWindowMillis());
+        this.history = new MoveHistory(limits);
+        this.story = new BalanceEvents(story);
+    }
+
+    public void onLoads(Loads reported, long nowMillis) {
+        loads.add(reported);
+        history.add(reported, nowMillis);
+    }
+
+    public boolean hasLoadsOf(int node) {
+        return loads.hasReported(node);
+    }
+
+    /** The nodes are to be evened out now, once. */
+    public void start() {
+        requested = true;
+        nextPlanMillis = 0;
+        history.avoidNobody();
+    }
+
+    /** The moves to ask the controller for now. If there are any, no others follow before {@link #onAnswer}. */
+    public List<PartitionMove> step(MetadataImage image, BalanceSettings settings, long nowMillis) {
+        if (!proposed.isEmpty() || image.version() < awaitedVersion) return List.of();
+        Survey survey = survey(image, settings, List.of(), nowMillis);
+        boolean evensOut = waitsFor(survey, nowMillis).isEmpty();
+        Occasion occasion = new Occasion(
+                settings,
+                Set.copyOf(image.nodes().keySet()),
+                survey.overdue(),
+                nodes.changedMillis(),
+                evensOut,
+                busy ? image.version() : 0);
+        if (occasion.equals(planned) && nowMillis < nextPlanMillis) return List.of();
+        if (planned != null && planned.nodesChangedMillis() != nodes.changedMillis()) history.avoidNobody();
+        planned = occasion;
+        nextPlanMillis = nowMillis + limits.measureMillis();
+        loads.retain(image);
+        history.update(image, settings.paused(), nowMillis);
+        story.surveyed(survey);
+        if (!settings.paused()) proposed = plan(survey, evensOut);
+        return proposed.stream().map(Move::command).toList();
+    }
+
+    private List<Move> plan(Survey survey, boolean evensOut) {
+        Plan plan = new Plan(survey, new MoveSlots(survey));
+        Planner planner = new Planner(plan);
+        planner.evacuate();
+        boolean yields = isOperatorAtWork(plan);
+        if (evensOut && !yields) planner.evenOut();
+        boolean moving = !plan.moves().isEmpty() || plan.partitions.stream().anyMatch(one -> one.image.balancing());
+        busy = moving || yields;
+        if (evensOut && !yields && plan.moves().isEmpty() && !history.isCopying()) requested = false;
+        story.planned(plan, moving);
+        return plan.moves();
+    }
+
+    /** @param answer null: none has come, and the image will tell what was made */
+    public void onAnswer(@Nullable PartitionsMoved answer) {
+        if (answer != null) {
+            awaitedVersion = answer.version();
+            for (int index = 0; index < proposed.size(); index++) {
+                if (!answer.made().get(index)) continue;
+                history.made(proposed.get(index));
+                story.made(proposed.get(index));
+            }
+        }
+        proposed = List.of();
+        nextPlanMillis = 0;
+    }
+
+    /** The whole plan, also while it has to wait. @param drained as if these were drained, too */
+    public BalanceStatus describe(
+            MetadataImage image, BalanceSettings settings, List<Integer> drained, long nowMillis) {
+        Survey survey = survey(image, settings, drained, nowMillis);
+        AtomicInteger count = new AtomicInteger();
+        Plan plan = new Plan(survey, move -> count.incrementAndGet() <= limits.plannedMovesMax());
+        Planner planner = new Planner(plan);
+        planner.evacuate();
+        if (survey.awaited().isEmpty()) planner.evenOut();
+        String otherwise = isOperatorAtWork(plan) ? "an operator's reassignment is under way" : "";
+        return new PlanSummary(plan).status(waitsFor(survey, nowMillis).orElse(otherwise));
+    }
+
+    private Survey survey(MetadataImage image, BalanceSettings settings, List<Integer> alsoDrained, long nowMillis) {
+        Set<Integer> drained = new TreeSet<>(settings.drained());
+        drained.addAll(alsoDrained);
+        return new Survey(
+                image,
+                settings,
+                limits,
+                drained,
+                nodes.awayFor(settings.replaceAfterMillis(), nowMillis),
+                loads,
+                history,
+                rules);
+    }
+
+    private static boolean isOperatorAtWork(Plan plan) {
+        return plan.partitions.stream().anyMatch(PlannedPartition::isMovedByOperator);
+    }
+
+    /** Why the nodes are not evened out now. */
+    private Optional<String> waitsFor(Survey survey, long nowMillis) {
+        BalanceSettings settings = survey.settings();
+        if (settings.paused()) return Optional.of("the balancer is paused");
+        if (!settings.enabled() && !requested) return Optional.of("balance.enable is false");
+        List<Integer> awaited = survey.awaited();
+        if (!awaited.isEmpty()) return Optional.of("node " + awaited.get(0) + " is away and may come back");
+        long leftMillis = settings.delayMillis() - (nowMillis - nodes.changedMillis());
+        if (leftMillis > 0 && !requested)
+            return Optional.of("the nodes have changed lately, and " + (leftMillis / 1000 + 1)
+                    + " s of balance.delay.ms are left");
+        return survey.receivers().stream()
+                .filter(node -> !loads.hasReported(node))
+                .findFirst()
+                .map(node -> "node " + node + " has not reported its load yet");
+    }
+}

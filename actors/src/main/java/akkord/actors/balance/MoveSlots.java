@@ -1,0 +1,45 @@
+package akkord.actors.balance;
+
+import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.TopicImage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** A little at a time: admits a move while each node that has work with it takes part in few others, and one move of a partition. */
+final class MoveSlots implements Predicate<Move> {
+    /** What fits a message among nodes. */
+    private static final int MOVES_MAX = 500;
+
+    private final int perNode;
+    private final Map<Integer, Integer> taken = new HashMap<>();
+    private final Set<PartitionId> admitted = new HashSet<>();
+
+    /** A copy that stands still because a node is away keeps no other from beginning. */
+    MoveSlots(Survey survey) {
+        this.perNode = survey.settings().movesPerNode();
+        for (TopicImage topic : survey.image().topics().values())
+            for (PartitionImage partition : topic.partitions()) {
+                if (!partition.balancing() || !partition.hasLeader()) continue;
+                for (int node : partition.copyingReplicas())
+                    if (survey.isUp(node)) take(List.of(partition.leader(), node));
+            }
+    }
+
+    @Override
+    public boolean test(Move move) {
+        List<Integer> nodes = move.participants();
+        if (admitted.size() == MOVES_MAX || nodes.stream().anyMatch(node -> taken.getOrDefault(node, 0) >= perNode))
+            return false;
+        if (!admitted.add(move.partition().id)) return false;
+        take(nodes);
+        return true;
+    }
+
+    private void take(List<Integer> nodes) {
+        for (int node : nodes) taken.merge(node, 1, Integer::sum);
+    }
+}

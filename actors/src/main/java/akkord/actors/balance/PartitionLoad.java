@@ -1,0 +1,12 @@
+package akkord.actors.balance;
+
+/**
+ * What a partition costs.
+ *
+ * @param bytes on the disk of each replica
+ * @param written bytes a second into each replica
+ * @param read bytes a second out of the leader
+ */
+record PartitionLoad(long bytes, double written, double read) {
+    static final PartitionLoad NONE = new PartitionLoad(0, 0, 0);
+}

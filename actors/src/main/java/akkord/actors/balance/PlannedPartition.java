@@ -1,0 +1,78 @@
+package akkord.actors.balance;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A partition in a plan: as it is, and where its replicas will be after the moves planned so far. */
+final class PlannedPartition {
+    final PartitionId id;
+    final TopicPartition name;
+    final PartitionImage image;
+    final PartitionLoad load;
+
+    /** Of its topic, by node; shared with the topic's other partitions. */
+    private final Map<Integer, Integer> topicReplicas;
+
+    private List<Integer> replicas = List.of();
+
+    private PlannedPartition(TopicImage topic, int number, LoadHistory loads, Map<Integer, Integer> topicReplicas) {
+        this.id = new PartitionId(topic.id(), number);
+        this.name = new TopicPartition(topic.name(), number);
+        this.image = topic.partitions().get(number);
+        this.load = loads.of(id);
+        this.topicReplicas = topicReplicas;
+    }
+
+    /** By topic and number. A move under way counts as made: else others would begin for the same reason, and be undone later. */
+    static List<PlannedPartition> all(Survey survey) {
+        List<PlannedPartition> all = new ArrayList<>();
+        for (TopicImage topic : new TreeMap<>(survey.image().topics()).values()) {
+            Map<Integer, Integer> topicReplicas = new HashMap<>();
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                PlannedPartition partition = new PlannedPartition(topic, number, survey.loads(), topicReplicas);
+                partition.place(partition.image.targetReplicas());
+                all.add(partition);
+            }
+        }
+        return all;
+    }
+
+    List<Integer> replicas() {
+        return replicas;
+    }
+
+    void place(List<Integer> target) {
+        for (int node : replicas) topicReplicas.merge(node, -1, Integer::sum);
+        for (int node : target) topicReplicas.merge(node, 1, Integer::sum);
+        replicas = target;
+    }
+
+    int replicasOfTopicOn(int node) {
+        return topicReplicas.getOrDefault(node, 0);
+    }
+
+    boolean isMovedByOperator() {
+        return image.isBeingReassigned() && !image.balancing();
+    }
+
+    /** Whether it may be moved for no better reason than an even load: not what an operator has placed, nor what is in any trouble. */
+    boolean isMovable() {
+        return !image.pinned()
+                && !image.isBeingReassigned()
+                && image.hasLeader()
+                && image.inSyncReplicas().size() == image.replicas().size();
+    }
+
+    /** {@code to} in the place of {@code from}; where it is among them already, the two change places. */
+    static List<Integer> exchange(List<Integer> replicas, int from, int to) {
+        return replicas.stream()
+                .map(node -> node == from ? to : node == to ? from : node)
+                .toList();
+    }
+}

@@ -1,0 +1,65 @@
+package akkord.actors.balance;
+
+import akkord.protocol.balance.BalanceSettings;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.NodeStatus;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that one plan is made of.
+ *
+ * @param overdue registered nodes that have been away for longer than {@code balance.replace.after.ms}
+ */
+record Survey(
+        MetadataImage image,
+        BalanceSettings settings,
+        BalanceLimits limits,
+        Set<Integer> drained,
+        Set<Integer> overdue,
+        LoadHistory loads,
+        MoveHistory history,
+        PlanRules rules) {
+    boolean isUp(int node) {
+        NodeImage known = image.nodes().get(node);
+        return known != null && known.status() == NodeStatus.UP;
+    }
+
+    /** Overdue, or removed. */
+    boolean isGone(int node) {
+        return overdue.contains(node) || !image.nodes().containsKey(node);
+    }
+
+    /** The nodes that share the load, by id. */
+    List<Integer> receivers() {
+        return image.nodes().keySet().stream()
+                .filter(node -> isUp(node) && !drained.contains(node))
+                .sorted()
+                .toList();
+    }
+
+    /** Those that are expected back to carry their share, by id. */
+    List<Integer> awaited() {
+        return image.nodes().keySet().stream()
+                .filter(node -> !isUp(node) && !isGone(node) && !drained.contains(node))
+                .sorted()
+                .toList();
+    }
+
+    @Nullable
+    String rack(int node) {
+        NodeImage known = image.nodes().get(node);
+        return known == null ? null : known.rack();
+    }
+
+    /** How many of the replicas, but for {@code leaving}, are on the rack of {@code node}. A node without a rack is on its own. */
+    int onRackOf(int node, List<Integer> replicas, int leaving) {
+        String rack = rack(node);
+        if (rack == null) return 0;
+        int count = 0;
+        for (int other : replicas) if (other != leaving && rack.equals(rack(other))) count++;
+        return count;
+    }
+}

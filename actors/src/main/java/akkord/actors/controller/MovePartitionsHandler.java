@@ -1,0 +1,66 @@
+package akkord.actors.controller;
+
+import akkord.actors.controller.ControllerEvent.PartitionsChanged;
+import akkord.protocol.balance.BalanceSettings;
+import akkord.protocol.controller.ControllerCommand.MovePartitions;
+import akkord.protocol.controller.ControllerCommand.PartitionMove;
+import akkord.protocol.controller.ControllerCommand.PartitionsMoved;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Makes the balancer's moves. The balancer may be outdated, or one of two: no copy and no operator's choice depends on its being right. */
+final class MovePartitionsHandler implements CommandHandler<MovePartitions, PartitionsMoved> {
+    private final ControllerRules rules;
+    private final ReplicaRules replicaRules;
+
+    MovePartitionsHandler(ControllerRules rules, ReplicaRules replicaRules) {
+        this.rules = rules;
+        this.replicaRules = replicaRules;
+    }
+
+    @Override
+    public Decision<PartitionsMoved> decide(ControllerState state, MovePartitions command) {
+        BalanceSettings settings = BalanceSettings.of(rules.settings(), state.nodeConfig());
+        boolean allowed = !settings.paused()
+                && Feature.BALANCE.refusalAt(state.featureLevel()).isEmpty();
+        Set<Integer> receivers = new HashSet<>(state.liveNodes());
+        receivers.removeAll(settings.drained());
+        ChangedPartitions changed = new ChangedPartitions(state);
+        Leadership leadership = Leadership.now(state, rules, replicaRules);
+        List<Boolean> made = new ArrayList<>();
+        for (PartitionMove move : command.moves()) made.add(allowed && make(move, receivers, leadership, changed));
+        if (changed.isEmpty()) return Decision.nothing(new PartitionsMoved(made, state.version()));
+        return new Decision<>(
+                new PartitionsChanged(changed.changes(), "for balance"),
+                new PartitionsMoved(made, state.version() + 1));
+    }
+
+    private static boolean make(
+            PartitionMove move, Set<Integer> receivers, Leadership leadership, ChangedPartitions changed) {
+        TopicImage topic = changed.topic(move.topic()).orElse(null);
+        if (topic == null) return false;
+        PartitionImage before = changed.partition(topic, move.partition());
+        if (before == null || before.partitionEpoch() != move.partitionEpoch()) return false;
+        if (before.isBeingReassigned() && !before.balancing()) return false;
+        if (!keepsCopies(before, move.target())) return false;
+        if (!receivers.containsAll(ReplicaRules.without(move.target(), before.replicas()))) return false;
+        changed.put(
+                topic,
+                move.partition(),
+                leadership.change(topic, before).balance(move.target()).result());
+        return true;
+    }
+
+    /** An added replica that is not in the new target goes at once. */
+    private static boolean keepsCopies(PartitionImage before, List<Integer> target) {
+        return target.size() == before.replicationFactor()
+                && Outcomes.repeated(target).isEmpty()
+                && ReplicaRules.without(before.addingReplicas(), target).stream()
+                        .noneMatch(before::reliesOn);
+    }
+}

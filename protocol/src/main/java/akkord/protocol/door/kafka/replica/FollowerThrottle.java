@@ -1,0 +1,89 @@
+package akkord.protocol.door.kafka.replica;
+
+import akkord.protocol.balance.ReplicationQuota;
+import akkord.protocol.balance.TokenBucket;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.MetadataImage;
+import io.netty.channel.EventLoop;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * {@code follower.replication.throttled.rate}: the throttled followers of a node, of whichever leader, fetch in turn. A portion is paid
+ * for when it is asked for, so that many followers do not begin with a burst, and settled when it has come. Event loop only.
+ */
+final class FollowerThrottle {
+    private final EventLoop loop;
+    private final int nodeId;
+    private final MetadataCache metadata;
+    private final long rateOfFile;
+    private final int partitionBytesMax;
+    private final TokenBucket bucket = new TokenBucket(System.nanoTime());
+    private final Map<FollowedPartition, LeaderLink> waiting = new LinkedHashMap<>();
+    private ReplicationQuota quota;
+    private boolean scheduled;
+
+    FollowerThrottle(EventLoop loop, int nodeId, MetadataCache metadata, long rateOfFile, int partitionBytesMax) {
+        this.loop = loop;
+        this.nodeId = nodeId;
+        this.metadata = metadata;
+        this.rateOfFile = rateOfFile;
+        this.partitionBytesMax = partitionBytesMax;
+        this.quota = ReplicationQuota.ofFollower(MetadataImage.EMPTY, nodeId, rateOfFile);
+    }
+
+    /** Has {@code link} ask for the follower: now, or when its turn has come. */
+    void admit(FollowedPartition follower, LeaderLink link) {
+        if (isThrottled(follower)) {
+            waiting.put(follower, link);
+            if (!scheduled) admitInTurn();
+        } else {
+            forget(follower);
+            follower.setPortion(0);
+            link.askNow(follower);
+        }
+    }
+
+    void forget(FollowedPartition follower) {
+        if (!waiting.isEmpty()) waiting.remove(follower);
+    }
+
+    void answered(FollowedPartition follower, PartitionData data) {
+        follower.setLeadersHighWatermark(
+                data.errorCode() == Errors.NONE.code() ? data.highWatermark() : Long.MAX_VALUE);
+        if (follower.portion() == 0) return;
+        bucket.take(data.records() == null ? 0 : data.records().sizeInBytes());
+        bucket.grant(follower.takePrepaid(), TokenBucket.portion(quota.bytesPerSecond()));
+    }
+
+    /** Not one that has caught up: its next fetch is what brings it in sync. */
+    private boolean isThrottled(FollowedPartition follower) {
+        MetadataImage image = metadata.image();
+        if (!quota.isOf(image)) quota = ReplicationQuota.ofFollower(image, nodeId, rateOfFile);
+        return quota.throttles(follower.partition(), nodeId) && follower.isBehind();
+    }
+
+    /** Those that are throttled no more pass the others. */
+    private void admitInTurn() {
+        long waitNanos = 0;
+        for (var all = waiting.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<FollowedPartition, LeaderLink> next = all.next();
+            FollowedPartition follower = next.getKey();
+            int portion = 0;
+            if (isThrottled(follower)) {
+                if (waitNanos == 0) waitNanos = bucket.waitNanos(quota.bytesPerSecond(), System.nanoTime());
+                if (waitNanos > 0) continue;
+                portion = Math.min(partitionBytesMax, TokenBucket.portion(quota.bytesPerSecond()));
+            }
+            bucket.take(portion);
+            follower.setPortion(portion);
+            next.getValue().askNow(follower);
+            all.remove();
+        }
+        scheduled = waitNanos > 0;
+        if (scheduled) loop.schedule(this::admitInTurn, waitNanos, TimeUnit.NANOSECONDS);
+    }
+}
