@@ -1,6 +1,7 @@
 package akkord.sharding.settings;
 
 import akkord.protocol.config.BrokerConfigSchema;
+import akkord.protocol.config.KafkaOnlyKeys;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
@@ -31,8 +32,16 @@ final class BrokerBlock {
         collect("", block, values);
         Config flat = layer.withoutPath(NAME);
         for (Map.Entry<String, ConfigValue> entry : values.entrySet())
-            flat = flat.withValue(ConfigUtil.joinPath(NAME, entry.getKey()), entry.getValue());
+            flat = flat.withValue(path(entry.getKey()), entry.getValue());
         return flat;
+    }
+
+    /** Some of Kafka's own names, such as {@code broker.id}, only look as if they were in the block. */
+    private static String path(String name) {
+        String whole = NAME + "." + name;
+        boolean isKafkas = BrokerConfigSchema.key(name).isEmpty()
+                && (Equivalents.NAMES.contains(whole) || BrokerConfigSchema.key(whole).isPresent() || KafkaOnlyKeys.has(whole));
+        return isKafkas ? ConfigUtil.joinPath(whole) : ConfigUtil.joinPath(NAME, name);
     }
 
     /** One sentence for each setting of the flat block that cannot be used whatever the others are, with where it was set. */

@@ -32,7 +32,6 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
 
     private static final List<String> PASSED_ON_BLOCKS = List.of("akka", "akkord", "broker", "ssl-config");
 
-    private static final String PROPERTIES = ".properties";
 
     private static final String NODE_DEFAULTS = "akkord-node.conf";
 
@@ -48,10 +47,10 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
         all.addAll(overrides);
         Config properties = ConfigFactory.empty();
         for (SettingOverride override : all) properties = with(properties, override, reference);
-        Config fromFile = file == null ? ConfigFactory.empty() : parse(file);
+        List<String> remarks = new ArrayList<>();
+        Config fromFile = file == null ? ConfigFactory.empty() : parse(file, remarks);
         try {
             Config everything = properties.withFallback(fromFile).withFallback(defaults);
-            List<String> remarks = new ArrayList<>();
             Config given = placed(properties, reference, remarks)
                     .withFallback(placed(fromFile.resolveWith(everything), reference, remarks));
             return new ConfigLayers(given, given.withFallback(defaults).resolve(), reference, List.copyOf(remarks));
@@ -64,12 +63,12 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
         return Units.asMeant(KafkaNames.placed(BrokerBlock.flat(layer), reference, remarks::add), reference);
     }
 
-    private static Config parse(Path file) {
+    private static Config parse(Path file, List<String> remarks) {
         if (!Files.isRegularFile(file)) throw new SettingsException("there is no configuration file " + file);
         if (!Files.isReadable(file)) throw new SettingsException("cannot read the configuration file " + file);
         try {
             String text = ConfigText.of(file);
-            if (file.toString().endsWith(PROPERTIES)) return properties(file, text);
+            if (PropertiesFile.isOne(file)) return PropertiesFile.parse(file, text, PASSED_ON_BLOCKS, remarks::add);
             return ConfigFactory.parseString(
                     ConfigText.withPlainQuotes(text),
                     ConfigParseOptions.defaults()
@@ -80,20 +79,6 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
         } catch (IOException e) {
             throw new SettingsException("cannot read the configuration file " + file + ": " + e.getMessage(), e);
         }
-    }
-
-    /** As Java reads them, and so Kafka: HOCON would drop names that are the beginning of others. */
-    private static Config properties(Path file, String text) throws IOException {
-        Properties lines = new Properties();
-        lines.load(new StringReader(text));
-        Config config = ConfigFactory.empty();
-        for (String name : new TreeSet<>(lines.stringPropertyNames())) {
-            boolean isOwn = PASSED_ON_BLOCKS.stream().anyMatch(block -> name.startsWith(block + "."));
-            config = config.withValue(
-                    isOwn ? name : ConfigUtil.joinPath(name),
-                    ConfigValueFactory.fromAnyRef(lines.getProperty(name), file.toString()));
-        }
-        return config;
     }
 
     private static List<SettingOverride> systemOverrides(Properties system) {

@@ -68,6 +68,7 @@ final class KafkaNames {
             });
         Map<String, ConfigValue> own = Equivalents.of(found, remark);
         own.forEach(this::put);
+        placed = KafkaQuorum.joined(placed, reference, found, remark);
         found.forEach(this::place);
         if (!meaningless.isEmpty())
             remark.accept(

@@ -16,6 +16,7 @@ import java.util.function.Function;
 public final class SettingsReader {
 
     private static final int PORT_MAX = 65_535;
+    private static final String KAFKAS_RACK = "broker.\"broker.rack\"";
 
     /** What they set is no more; files that have them stay valid. */
     private static final List<String> WITHOUT_EFFECT = List.of("akkord.stop.prepare", "akkord.stop.pass-on");
@@ -63,6 +64,7 @@ public final class SettingsReader {
     private NodeSettings settings() {
         String host = notEmpty("akkord.host");
         String rack = config.getString("akkord.rack").strip();
+        if (rack.isEmpty() && config.hasPath(KAFKAS_RACK)) rack = config.getString(KAFKAS_RACK).strip();
         Path folder = path("akkord.data-folder");
         return new NodeSettings(
                 between("akkord.node-id", 0, Integer.MAX_VALUE),
