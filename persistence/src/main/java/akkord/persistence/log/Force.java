@@ -1,5 +1,6 @@
 package akkord.persistence.log;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -23,6 +24,8 @@ public interface Force {
 
         @Override
         public void folder(Path folder) throws IOException {
+            // Windows cannot open a folder as a file
+            if (File.separatorChar == '\\') return;
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
                 channel.force(true);
             }

@@ -1,5 +1,6 @@
 package akkord.sharding.data;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,7 +18,8 @@ final class WholeFile {
         Files.writeString(fresh, text);
         flush(fresh, StandardOpenOption.WRITE);
         Files.move(fresh, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        flush(folder, StandardOpenOption.READ);
+        // Windows cannot open a folder as a file
+        if (File.separatorChar != '\\') flush(folder, StandardOpenOption.READ);
     }
 
     private static void flush(Path path, StandardOpenOption mode) throws IOException {

@@ -74,6 +74,8 @@ public final class AtomicFileOutputStream extends OutputStream {
         } finally {
             Files.deleteIfExists(draft);
         }
+        // Windows cannot open a folder as a file
+        if (File.separatorChar == '\\') return;
         try (FileChannel folder = FileChannel.open(target.resolveSibling("."), StandardOpenOption.READ)) {
             folder.force(true);
         }
