@@ -2,6 +2,7 @@ package akkord.sharding.cli;
 
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerAddress;
+import akkord.sharding.client.Servers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import akkord.protocol.grpc.v1.Delivery;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.Servers;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,6 +14,7 @@ import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
 import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
+import akkord.sharding.client.Servers;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.HashMap;

@@ -11,6 +11,7 @@ import akkord.sharding.client.Methods;
 import akkord.sharding.client.ProduceStream;
 import akkord.sharding.client.RequestStream;
 import akkord.sharding.client.ServerRefusedException;
+import akkord.sharding.client.Servers;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;

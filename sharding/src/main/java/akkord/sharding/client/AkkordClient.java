@@ -99,8 +99,12 @@ public final class AkkordClient implements AutoCloseable {
 
     /** Reads as a member of a group. @param join who it is, and what it reads */
     public AnswerStream<ConsumeRequest, ConsumeResponse> consume(JoinConsumers join) {
-        ConsumeRequest first = ConsumeRequest.newBuilder().setJoin(join).build();
-        return AnswerStream.talk(channel.newCall(Methods.CONSUME, CallOptions.DEFAULT), first, ANSWERS_AHEAD, server);
+        return talk(Methods.CONSUME, ConsumeRequest.newBuilder().setJoin(join).build());
+    }
+
+    /** Any call with streams in both directions. */
+    public <Q, R> AnswerStream<Q, R> talk(MethodDescriptor<Q, R> method, Q first) {
+        return AnswerStream.talk(channel.newCall(method, CallOptions.DEFAULT), first, ANSWERS_AHEAD, server);
     }
 
     /** What happens in the cluster from now on, and the {@code last} things before. */

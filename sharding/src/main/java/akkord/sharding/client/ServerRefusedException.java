@@ -1,5 +1,6 @@
 package akkord.sharding.client;
 
+import akkord.protocol.grpc.v1.Failure;
 import io.grpc.Status;
 
 /** A call did not succeed. The message is a sentence a person can act on. */
@@ -12,13 +13,19 @@ public final class ServerRefusedException extends RuntimeException {
 
     private final Status.Code code;
 
-    ServerRefusedException(Status.Code code, String message) {
-        super(message, null, false, false);
+    public ServerRefusedException(Status.Code code, String message) {
+        super(message);
         this.code = code;
     }
 
     static ServerRefusedException of(Status status, ServerAddress server) {
         return new ServerRefusedException(status.getCode(), sentence(status, server));
+    }
+
+    /** Of a part of a request, or of one request of a stream. */
+    public static ServerRefusedException of(Failure failure) {
+        return new ServerRefusedException(
+                Status.fromCodeValue(failure.getCode()).getCode(), failure.getMessage());
     }
 
     /** Why, as gRPC classifies it. */

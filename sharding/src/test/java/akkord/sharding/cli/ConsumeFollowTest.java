@@ -15,6 +15,7 @@ import akkord.protocol.grpc.v1.Position;
 import akkord.sharding.cli.Commands.Outcome;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerAddress;
+import akkord.sharding.client.Servers;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;

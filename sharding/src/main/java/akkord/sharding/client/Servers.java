@@ -1,11 +1,7 @@
-package akkord.sharding.cli;
+package akkord.sharding.client;
 
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.NodeDescription;
-import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
-import akkord.sharding.client.ServerAddress;
-import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -17,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that a command may ask: those it was told, and those it has learned of from them. */
-final class Servers {
+/** The nodes that a client may ask: those it was told, and those it has learned of from them. */
+public final class Servers {
 
     /** Longer than a cluster takes to begin anew. */
     private static final Duration SEARCH_AT_MOST = Duration.ofMinutes(2);
@@ -31,7 +27,7 @@ final class Servers {
 
     /** A conversation with one node, which can be gone on with at another one. */
     @FunctionalInterface
-    interface Conversation {
+    public interface Conversation {
         /** @return null when all is said; else why it goes no further for now, empty if that is not worth a word */
         @Nullable
         String with(AkkordClient node) throws InterruptedException;
@@ -43,7 +39,7 @@ final class Servers {
     private boolean remarked;
     private long lastRemark;
 
-    Servers(List<ServerAddress> told, Function<ServerAddress, AkkordClient> connect) {
+    public Servers(List<ServerAddress> told, Function<ServerAddress, AkkordClient> connect) {
         this.known = new LinkedHashSet<>(told);
         this.connect = connect;
     }
@@ -53,7 +49,7 @@ final class Servers {
      *
      * @throws ServerRefusedException none does; what the last one said
      */
-    AkkordClient any() throws InterruptedException {
+    public AkkordClient any() throws InterruptedException {
         ServerRefusedException last = null;
         for (ServerAddress address : List.copyOf(known)) {
             AkkordClient node = connect.apply(address);
@@ -64,6 +60,9 @@ final class Servers {
                 node.close();
                 if (!isAway(refused)) throw refused;
                 last = refused;
+            } catch (InterruptedException interrupted) {
+                node.close();
+                throw interrupted;
             }
         }
         throw java.util.Objects.requireNonNull(last, "no server");
@@ -80,7 +79,7 @@ final class Servers {
     }
 
     /** Goes on with another node whenever one goes away, until all is said or {@link #end} is called. */
-    void follow(Conversation conversation, @Nullable PrintWriter remarks) throws InterruptedException {
+    public void follow(Conversation conversation, @Nullable PrintWriter remarks) throws InterruptedException {
         AkkordClient node = any();
         while (true) {
             String why;
@@ -101,7 +100,7 @@ final class Servers {
     }
 
     /** It may answer and still know nothing of the others, or be frozen. */
-    private void askLast(ServerAddress address) {
+    public void askLast(ServerAddress address) {
         known.remove(address);
         known.add(address);
     }
@@ -130,7 +129,7 @@ final class Servers {
     }
 
     /** Nothing is gone on with any more. Any thread. */
-    void end() {
+    public void end() {
         ended.countDown();
     }
 
@@ -139,7 +138,7 @@ final class Servers {
     }
 
     /** Another one than {@code lost}, which is closed; waits for one, and rethrows {@code why} unless that helps. */
-    AkkordClient instead(AkkordClient lost, ServerRefusedException why) throws InterruptedException {
+    public AkkordClient instead(AkkordClient lost, ServerRefusedException why) throws InterruptedException {
         if (!isAway(why)) throw why;
         lost.close();
         askLast(lost.server());
@@ -148,7 +147,7 @@ final class Servers {
         return next;
     }
 
-    static boolean isAway(ServerRefusedException refused) {
+    public static boolean isAway(ServerRefusedException refused) {
         return refused.code() == Status.Code.UNAVAILABLE || refused.code() == Status.Code.DEADLINE_EXCEEDED;
     }
 }
