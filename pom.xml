@@ -12,12 +12,13 @@
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
 
-  <!-- Dependencies go one way: protocol, persistence, actors, sharding; src/test sees all of them. -->
+  <!-- Dependencies go one way: protocol, persistence, actors, sharding, client, packages; src/test sees all of them. -->
   <modules>
     <module>protocol</module>
     <module>persistence</module>
     <module>actors</module>
     <module>sharding</module>
+    <module>sharding/client</module>
     <module>src/test</module>
   </modules>
 
@@ -93,6 +94,7 @@
       <dependency><groupId>akkord</groupId><artifactId>akkord-persistence</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-actors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-sharding</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-client</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -178,6 +180,7 @@
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>
+              <include>sharding/client/src/*/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
             </includes>
             <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>

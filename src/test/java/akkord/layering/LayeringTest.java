@@ -24,7 +24,8 @@ class LayeringTest {
 
     private static final JavaClasses OURS = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("akkord.protocol", "akkord.persistence", "akkord.actors", "akkord.sharding");
+            .importPackages(
+                    "akkord.protocol", "akkord.persistence", "akkord.actors", "akkord.sharding", "akkord.client");
 
     @Test
     void theClassesAreFound() {
@@ -155,6 +156,25 @@ class LayeringTest {
                         (JavaMethodCall call) ->
                                 call.getTargetOwner().getPackageName().startsWith("akka.actor")
                                         && call.getName().startsWith("watch")))
+                .check(OURS);
+    }
+
+    @Test
+    void theClientKnowsOnlyWhatItsJarHas() {
+        classes()
+                .that()
+                .resideInAnyPackage("akkord.client", "akkord.sharding.client")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(
+                        "akkord.client",
+                        "akkord.sharding.client",
+                        GENERATED,
+                        "io.grpc..",
+                        "com.google.protobuf..",
+                        "org.jspecify..",
+                        "java..",
+                        "javax..")
                 .check(OURS);
     }
 

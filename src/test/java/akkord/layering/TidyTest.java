@@ -63,8 +63,9 @@ class TidyTest {
 
     private static List<Path> sources() throws IOException {
         List<Path> found = new ArrayList<>();
-        for (String folder :
-                new String[] {"protocol/src", "persistence/src", "actors/src", "sharding/src", "src/test"}) {
+        for (String folder : new String[] {
+            "protocol/src", "persistence/src", "actors/src", "sharding/src", "sharding/client/src", "src/test"
+        }) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
                 files.filter(file -> file.toString().endsWith(".java"))
                         .filter(file -> !file.toString().contains("/target/"))

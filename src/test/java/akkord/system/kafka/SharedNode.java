@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
 
 /** One running node for all tests of a class, and clients on it, each started when first asked. */
-final class SharedNode implements BeforeAllCallback, AfterAllCallback, TestWatcher {
+public final class SharedNode implements BeforeAllCallback, AfterAllCallback, TestWatcher {
 
     /** In the order of their numbers in a batch. */
     static final List<String> COMPRESSIONS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -33,7 +33,7 @@ final class SharedNode implements BeforeAllCallback, AfterAllCallback, TestWatch
     private RunningNode node;
 
     /** @param options of the node, as {@code -D...} */
-    SharedNode(String... options) {
+    public SharedNode(String... options) {
         this.options = options;
     }
 
@@ -43,7 +43,7 @@ final class SharedNode implements BeforeAllCallback, AfterAllCallback, TestWatch
         node = closedAtLast(RunningNode.start(folder.resolve("node"), options));
     }
 
-    RunningNode node() {
+    public RunningNode node() {
         return node;
     }
 

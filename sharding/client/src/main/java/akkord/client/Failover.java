@@ -1,0 +1,115 @@
+package akkord.client;
+
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.AnswerStream;
+import akkord.sharding.client.ServerRefusedException;
+import akkord.sharding.client.Servers;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A connection to some node of the cluster, replaced when that node goes away. Used by one thread at a time. */
+final class Failover implements AutoCloseable {
+
+    static final System.Logger LOG = System.getLogger("akkord.client");
+
+    /** A little more than a node itself waits for replicas or for a new leader. */
+    static final Duration ANSWER_WITHIN = Duration.ofSeconds(35);
+
+    private static final long RETRY_PAUSE_MILLIS = 200;
+
+    private final Servers servers;
+    private final Duration retryFor;
+    private @Nullable AkkordClient node;
+    private @Nullable Deadline giveUp;
+    private boolean hasReauthenticated;
+    private boolean closed;
+
+    /** Connects at once and tries each address once, so that a wrong address or password is not waited for. */
+    Failover(Servers servers, Duration retryFor) throws InterruptedException {
+        this.servers = servers;
+        this.retryFor = retryFor;
+        this.node = servers.any();
+    }
+
+    AkkordClient node() throws InterruptedException {
+        if (closed) throw new IllegalStateException("This client is closed.");
+        if (node == null) node = servers.any();
+        return node;
+    }
+
+    /** A call that may be made twice. */
+    <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+        while (true) {
+            try {
+                R answer = node().call(method, request);
+                succeeded();
+                return answer;
+            } catch (ServerRefusedException refused) {
+                failed(refused);
+            }
+        }
+    }
+
+    /** Ends an outage: the next failure has all of its time for retries. */
+    void succeeded() {
+        hasReauthenticated = false;
+        giveUp = null;
+    }
+
+    /**
+     * Prepares another attempt, at another node if there is one.
+     *
+     * @throws ServerRefusedException {@code why}, if no node would answer otherwise or the time for retries is over
+     */
+    void failed(ServerRefusedException why) throws InterruptedException {
+        // a stream ends when its token does; the next call has a new one
+        if (why.code() == Status.Code.UNAUTHENTICATED && !hasReauthenticated) {
+            hasReauthenticated = true;
+            return;
+        }
+        boolean isAway = Servers.isAway(why);
+        if (isAway) disconnect();
+        if (isAway && giveUp == null) {
+            LOG.log(Level.INFO, "Trying again: {0}", why.getMessage());
+            giveUp = Deadline.after(retryFor);
+        }
+        if (!isAway || giveUp == null || giveUp.isOver()) {
+            giveUp = null;
+            throw why;
+        }
+        TimeUnit.MILLISECONDS.sleep(RETRY_PAUSE_MILLIS);
+    }
+
+    /** The next answer of a stream that owes one. */
+    static <R> R awaitAnswer(AnswerStream<?, R> stream) throws InterruptedException {
+        if (!stream.awaitNext(ANSWER_WITHIN.toNanos()))
+            throw new ServerRefusedException(
+                    Status.Code.DEADLINE_EXCEEDED,
+                    "The node has not answered for " + ANSWER_WITHIN.toSeconds() + " s.");
+        R answer = stream.next();
+        if (answer == null) throw new ServerRefusedException(Status.Code.UNAVAILABLE, "The node has ended the stream.");
+        return answer;
+    }
+
+    /** As {@link #awaitAnswer}, of a stream that may be silent: null at the deadline. */
+    static <R> @Nullable R pollAnswer(AnswerStream<?, R> stream, long nanos) throws InterruptedException {
+        return stream.hasNext() || stream.awaitNext(nanos) ? awaitAnswer(stream) : null;
+    }
+
+    private void disconnect() {
+        if (node == null) return;
+        servers.askLast(node.server());
+        node.close();
+        node = null;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        disconnect();
+    }
+}

@@ -1,0 +1,128 @@
+package akkord.client;
+
+import akkord.protocol.grpc.v1.Assigned;
+import akkord.protocol.grpc.v1.CommitPositions;
+import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
+import akkord.protocol.grpc.v1.ConsumeRequest;
+import akkord.protocol.grpc.v1.ConsumeResponse;
+import akkord.protocol.grpc.v1.Delivery;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.Released;
+import akkord.protocol.grpc.v1.Transaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A member of a consumer group, which shares partitions with the other members, Kafka's clients among them. Poll, process, commit:
+ * records that are not committed are read again after a rebalance or a failure. Used by one thread; interrupt it to end a poll.
+ */
+public final class GroupConsumer implements AutoCloseable {
+
+    private final MemberStream member;
+    private final Map<TopicPartition, Position> uncommitted = new HashMap<>();
+    private Assigned assigned = Assigned.getDefaultInstance();
+    private boolean hasLostPositions;
+
+    GroupConsumer(Failover cluster, Subscription subscription) {
+        member = new MemberStream(cluster, subscription.join(Delivery.DELIVERY_AT_LEAST_ONCE), this::losePartitions);
+    }
+
+    /** The next records, or none if none come in that time. The member joins its group, and gives up partitions, only here. */
+    public List<ConsumerRecord> poll(Duration timeout) throws InterruptedException {
+        Deadline deadline = Deadline.after(timeout);
+        List<ConsumerRecord> records = new ArrayList<>();
+        ConsumeResponse answer = member.poll(deadline);
+        while (answer != null) {
+            if (answer.hasAssigned()) assigned = answer.getAssigned();
+            if (answer.hasRevoked()) release();
+            for (PartitionRecords part : answer.getRecords().getPartitionsList()) take(part, records);
+            answer = records.isEmpty() ? member.poll(deadline) : member.pollBacklog(ConsumeResponse.SayCase.RECORDS);
+        }
+        return records;
+    }
+
+    private void take(PartitionRecords part, List<ConsumerRecord> records) {
+        if (part.hasError()) return;
+        records.addAll(ConsumerRecord.of(part));
+        Position next = Position.newBuilder()
+                .setTopic(part.getTopic())
+                .setPartition(part.getPartition())
+                .setOffset(part.getNextOffset())
+                .build();
+        uncommitted.put(new TopicPartition(part.getTopic(), part.getPartition()), next);
+    }
+
+    /**
+     * Commits all that was polled, and waits for the answer.
+     *
+     * @return false if some of it may be read again, because the group has rebalanced or the node has gone away; go on polling
+     */
+    public boolean commit() throws InterruptedException {
+        if (!uncommitted.isEmpty())
+            member.say(ConsumeRequest.newBuilder()
+                    .setCommit(CommitPositions.newBuilder()
+                            .setGeneration(assigned.getGeneration())
+                            .addAllPositions(uncommitted.values())));
+        boolean persisted = member.awaitCommits();
+        boolean isWhole = persisted && !hasLostPositions;
+        if (persisted) uncommitted.clear();
+        hasLostPositions = false;
+        return isWhole;
+    }
+
+    /** Has the group read again what this member has not committed. That takes a rebalance. */
+    public void rewind() {
+        member.endSession();
+        hasLostPositions = false;
+    }
+
+    /** This member's partitions as of the last poll. */
+    public Set<TopicPartition> assignment() {
+        return assigned.getPartitionsList().stream()
+                .map(position -> new TopicPartition(position.getTopic(), position.getPartition()))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private void release() {
+        losePartitions();
+        member.say(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
+    }
+
+    private void losePartitions() {
+        hasLostPositions |= !uncommitted.isEmpty();
+        uncommitted.clear();
+        assigned = Assigned.getDefaultInstance();
+    }
+
+    /** Whether records were polled since the last commit that this member can no longer commit. */
+    boolean hasLostPositions() {
+        return hasLostPositions;
+    }
+
+    CommitTransactionOffsetsRequest offsetsIn(Transaction transaction) {
+        return CommitTransactionOffsetsRequest.newBuilder()
+                .setTransaction(transaction)
+                .setGroup(member.group())
+                .setMemberId(assigned.getMemberId())
+                .setGeneration(assigned.getGeneration())
+                .addAllPositions(uncommitted.values())
+                .build();
+    }
+
+    /** By a transaction. */
+    void committed() {
+        uncommitted.clear();
+    }
+
+    /** Leaves the group. Commits nothing: an exception may have cut the processing short. */
+    @Override
+    public void close() {
+        member.close();
+    }
+}

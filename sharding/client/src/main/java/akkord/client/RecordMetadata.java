@@ -1,0 +1,10 @@
+package akkord.client;
+
+import java.time.Instant;
+
+/**
+ * Where a record was written.
+ *
+ * @param offset -1 in the rare case that a new leader has the record and no longer knows where
+ */
+public record RecordMetadata(String topic, int partition, long offset, Instant timestamp) {}

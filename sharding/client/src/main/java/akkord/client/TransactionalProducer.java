@@ -1,0 +1,135 @@
+package akkord.client;
+
+import akkord.protocol.grpc.v1.AbortTransactionRequest;
+import akkord.protocol.grpc.v1.BeginTransactionRequest;
+import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
+import akkord.protocol.grpc.v1.CommitTransactionRequest;
+import akkord.protocol.grpc.v1.Transaction;
+import akkord.sharding.client.Methods;
+import akkord.sharding.client.ServerRefusedException;
+import io.grpc.Status;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Writes records that become readable together or not at all, and each once, whichever node goes away. A transaction is always
+ * open: a commit or abort begins the next. Used by one thread.
+ *
+ * <p>After a {@link ServerRefusedException}, abort. If that is refused with {@code FAILED_PRECONDITION}, the transaction has
+ * timed out or another producer has taken the transactional id: close this one.
+ */
+public final class TransactionalProducer implements AutoCloseable {
+
+    private final Failover cluster;
+    private final RoundWriter writer;
+    private final Producer producer;
+    private boolean hasWritten;
+
+    TransactionalProducer(Failover cluster, RoundWriter writer, String transactionalId, Duration timeout)
+            throws InterruptedException {
+        BeginTransactionRequest begin = BeginTransactionRequest.newBuilder()
+                .setTransactionalId(transactionalId)
+                .setTimeoutMs(Math.toIntExact(timeout.toMillis()))
+                .build();
+        writer.continueIn(cluster.call(Methods.BEGIN_TRANSACTION, begin).getTransaction());
+        this.cluster = cluster;
+        this.writer = writer;
+        this.producer = new Producer(cluster, writer);
+    }
+
+    /** As {@link Producer#send}. The result need not be looked at: a record that fails makes the commit fail. */
+    public CompletableFuture<RecordMetadata> send(ProducerRecord record) throws InterruptedException {
+        hasWritten = true;
+        return producer.send(record);
+    }
+
+    /**
+     * Makes the records readable.
+     *
+     * @throws ServerRefusedException with {@code UNAVAILABLE} or {@code DEADLINE_EXCEEDED} it may be committed; calling again tells
+     */
+    public void commit() throws InterruptedException {
+        CommitTransactionRequest commit =
+                CommitTransactionRequest.newBuilder().setTransaction(flushed()).build();
+        begin(cluster.call(Methods.COMMIT_TRANSACTION, commit).getNext());
+    }
+
+    /**
+     * Commits the records together with the offsets of all that {@code source} has polled.
+     *
+     * @return false if the consumer has lost its partitions meanwhile: the transaction is aborted, and the group reads the records again
+     */
+    public boolean commit(GroupConsumer source) throws InterruptedException {
+        if (source.hasLostPositions() || !addOffsets(source)) {
+            abort(source);
+            return false;
+        }
+        commit();
+        source.committed();
+        return true;
+    }
+
+    private boolean addOffsets(GroupConsumer source) throws InterruptedException {
+        CommitTransactionOffsetsRequest offsets = source.offsetsIn(flushed());
+        if (offsets.getPositionsCount() == 0) return true;
+        hasWritten = true;
+        try {
+            writer.continueIn(
+                    cluster.call(Methods.COMMIT_TRANSACTION_OFFSETS, offsets).getTransaction());
+            return true;
+        } catch (ServerRefusedException refused) {
+            // where it is the producer that is fenced, the abort says so
+            if (refused.code() != Status.Code.FAILED_PRECONDITION) throw refused;
+            return false;
+        }
+    }
+
+    /** Discards the records. */
+    public void abort() throws InterruptedException {
+        begin(cluster.call(Methods.ABORT_TRANSACTION, abortRequest()).getNext());
+    }
+
+    /** Discards the records, and has {@code source} read again from its committed offsets. */
+    public void abort(GroupConsumer source) throws InterruptedException {
+        source.rewind();
+        abort();
+    }
+
+    private AbortTransactionRequest abortRequest() throws InterruptedException {
+        producer.drain();
+        return AbortTransactionRequest.newBuilder()
+                .setTransaction(writer.transaction())
+                .build();
+    }
+
+    /** The producer's thread is idle afterwards, and leaves the writer and the connection to this one. */
+    private Transaction flushed() throws InterruptedException {
+        producer.flush();
+        writer.checkTransaction();
+        return writer.transaction();
+    }
+
+    private void begin(Transaction next) {
+        writer.continueIn(next);
+        hasWritten = false;
+    }
+
+    /** Aborts what is not committed, in one attempt: the timeout does the same later. */
+    @Override
+    public void close() {
+        try {
+            if (hasWritten) {
+                AbortTransactionRequest abort = abortRequest();
+                cluster.node().call(Methods.ABORT_TRANSACTION, abort);
+            }
+        } catch (ServerRefusedException refused) {
+            Failover.LOG.log(Level.INFO, "The open transaction was not aborted: {0}", refused.getMessage());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } finally {
+            hasWritten = false;
+            producer.close();
+        }
+    }
+}
