@@ -19,6 +19,7 @@
     <module>actors</module>
     <module>sharding</module>
     <module>sharding/client</module>
+    <module>sharding/packages</module>
     <module>src/test</module>
   </modules>
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +39,7 @@ class ScriptTest {
                 for option in "$@"; do
                   echo "$option"
                   case "$option" in -XX:ArchiveClassesAtExit=*) echo classes >"${option#*=}" ;; esac
+                  case "$option" in -XX:SharedArchiveFile=*.jsa.*) echo classes >"${option#*=}" ;; esac
                 done
                 for last in "$@"; do :; done
                 case "$last" in */conf) echo defaults >"$last" ;; esac
@@ -87,6 +89,33 @@ class ScriptTest {
 
         touch(target.resolve("lib/akkord-actors-1.jar"), Instant.now().plusSeconds(60));
         assertThat(startWith("17.0.15")).doesNotContain(use);
+    }
+
+    @Test
+    void theFirstStartOfAPackageMakesTheArchiveForTheNextOnes() throws Exception {
+        Path jar = Files.createDirectory(home.resolve("lib")).resolve("akkord-sharding-1.jar");
+        touch(jar, BUILT);
+        Files.writeString(home.resolve("lib/classes.list"), "java/lang/Object");
+        Files.writeString(Files.createDirectory(home.resolve("conf")).resolve("jvm.options"), "-Done\r\n\r\n-Dlast");
+
+        assertThat(startWith("17.0.15"))
+                .contains("-Done", "-Dlast")
+                .doesNotContain("")
+                .noneMatch(option -> option.contains(".jsa"));
+        Eventually.holds(
+                "the archive is all that is left", Duration.ofMinutes(1), () -> cached().matches("[\\d-]+\\.jsa"));
+        String first = cached();
+        assertThat(startWith("17.0.15")).contains("-XX:SharedArchiveFile=" + home.resolve("cache/" + first));
+
+        Files.setLastModifiedTime(Files.writeString(jar, "another build of the same date"), FileTime.from(BUILT));
+        assertThat(run("17.0.15", "", "topic")).noneMatch(option -> option.contains(".jsa"));
+        run("17.0.15", "", "archive");
+        assertThat(cached()).endsWith(".jsa").doesNotContain(first);
+    }
+
+    private String cached() {
+        String[] names = home.resolve("cache").toFile().list();
+        return names == null ? "" : String.join(" ", names);
     }
 
     private List<String> startWith(String version, String... options) throws Exception {

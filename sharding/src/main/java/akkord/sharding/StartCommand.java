@@ -118,8 +118,10 @@ public final class StartCommand implements Callable<Integer> {
         if (property != null) return Path.of(property);
         String home = System.getProperty("program.home");
         if (home == null) return null;
-        Path besideTheProgram = Path.of(home, "application.conf");
-        return Files.exists(besideTheProgram) ? besideTheProgram : null;
+        // in a package, in a checkout
+        for (Path file : List.of(Path.of(home, "conf", "application.conf"), Path.of(home, "application.conf")))
+            if (Files.exists(file)) return file;
+        return null;
     }
 
     private List<SettingOverride> overrides() {

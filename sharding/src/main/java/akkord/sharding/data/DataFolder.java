@@ -105,8 +105,9 @@ public final class DataFolder implements AutoCloseable {
     static FolderLock lock(Path path) throws IOException {
         // the log.dirs of a server.properties; Kafka would take our folders there for partitions
         if (Files.exists(path.resolve("meta.properties")) && Identity.read(path) == null)
-            throw new DataFolderException("the data folder " + path + " holds the data of Apache Kafka, which Akkord does not read:"
-                    + " name empty folders in log.dirs, and copy the topics with MirrorMaker");
+            throw new DataFolderException(
+                    "the data folder " + path + " holds the data of Apache Kafka, which Akkord does not read:"
+                            + " name empty folders in log.dirs, and copy the topics with MirrorMaker");
         FolderLock lock = FolderLock.take(path);
         if (lock != null) return lock;
         OptionalLong holder = FolderLock.holder(path);

@@ -40,7 +40,9 @@ final class BrokerBlock {
     private static String path(String name) {
         String whole = NAME + "." + name;
         boolean isKafkas = BrokerConfigSchema.key(name).isEmpty()
-                && (Equivalents.NAMES.contains(whole) || BrokerConfigSchema.key(whole).isPresent() || KafkaOnlyKeys.has(whole));
+                && (Equivalents.NAMES.contains(whole)
+                        || BrokerConfigSchema.key(whole).isPresent()
+                        || KafkaOnlyKeys.has(whole));
         return isKafkas ? ConfigUtil.joinPath(whole) : ConfigUtil.joinPath(NAME, name);
     }
 

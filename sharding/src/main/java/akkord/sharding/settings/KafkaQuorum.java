@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class KafkaQuorum {
 
     private static final String JOIN = "akkord.cluster.join";
-    private static final List<String> CONTROLLERS = List.of("controller.quorum.voters", "controller.quorum.bootstrap.servers");
+    private static final List<String> CONTROLLERS =
+            List.of("controller.quorum.voters", "controller.quorum.bootstrap.servers");
 
     private KafkaQuorum() {}
 
@@ -29,7 +30,8 @@ final class KafkaQuorum {
         Config all = layer.withFallback(reference);
         String advertised = text(all.getValue("akkord.advertised-host"));
         String self = advertised.isEmpty() ? text(all.getValue("akkord.host")) : advertised;
-        boolean isOneOfSeveral = kafka.containsKey("zookeeper.connect") || text(kafka.get("process.roles")).equals("broker");
+        boolean isOneOfSeveral = kafka.containsKey("zookeeper.connect")
+                || text(kafka.get("process.roles")).equals("broker");
         for (String name : CONTROLLERS) {
             ConfigValue controllers = kafka.get(name);
             List<String> hosts = hosts(text(controllers));
@@ -43,7 +45,8 @@ final class KafkaQuorum {
             return layer.withValue(JOIN, KafkaNames.like(controllers, join));
         }
         if (isOneOfSeveral)
-            remark.accept("Kafka's settings do not say where the other nodes are: without --join a new node begins a cluster of its own");
+            remark.accept(
+                    "Kafka's settings do not say where the other nodes are: without --join a new node begins a cluster of its own");
         return layer;
     }
 

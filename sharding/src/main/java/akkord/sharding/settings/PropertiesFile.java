@@ -44,7 +44,8 @@ final class PropertiesFile {
             String line = lines.get(next++);
             if (trimmed(line).startsWith("#") || trimmed(line).startsWith("!")) continue;
             String origin = file + ": " + next;
-            StringBuilder entry = new StringBuilder(WINDOWS_PATH.matcher(line).matches() ? line.replace("\\", "\\\\") : line);
+            StringBuilder entry =
+                    new StringBuilder(WINDOWS_PATH.matcher(line).matches() ? line.replace("\\", "\\\\") : line);
             while (isContinued(entry) && next < lines.size()) entry.append('\n').append(lines.get(next++));
             Properties read = read(entry.toString(), origin);
             for (String key : read.stringPropertyNames()) {
@@ -52,7 +53,8 @@ final class PropertiesFile {
                 String value = trimmed(read.getProperty(key));
                 if (name.isEmpty()) continue;
                 if (QUOTED_OR_COMMENTED.matcher(value).matches())
-                    remark.accept("quotes and # are part of the value of " + name + " (" + origin + "), as they are for Kafka");
+                    remark.accept("quotes and # are part of the value of " + name + " (" + origin
+                            + "), as they are for Kafka");
                 config = config.withValue(path(name, blocks), ConfigValueFactory.fromAnyRef(value, origin));
             }
         }

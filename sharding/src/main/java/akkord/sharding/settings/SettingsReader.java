@@ -64,7 +64,8 @@ public final class SettingsReader {
     private NodeSettings settings() {
         String host = notEmpty("akkord.host");
         String rack = config.getString("akkord.rack").strip();
-        if (rack.isEmpty() && config.hasPath(KAFKAS_RACK)) rack = config.getString(KAFKAS_RACK).strip();
+        if (rack.isEmpty() && config.hasPath(KAFKAS_RACK))
+            rack = config.getString(KAFKAS_RACK).strip();
         Path folder = path("akkord.data-folder");
         return new NodeSettings(
                 between("akkord.node-id", 0, Integer.MAX_VALUE),

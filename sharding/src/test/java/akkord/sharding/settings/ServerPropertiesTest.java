@@ -60,7 +60,8 @@ class ServerPropertiesTest {
 
     @Test
     void aFileFromWindowsOrAWebPageMeansWhatItShows() throws IOException {
-        String text = "\uFEFF# in C:\\users\\\r\nlog.dirs=C:\\users\\tmp\\\r\n\u00A0node.id = 7 \r\nnum.partitions=3\u00A0\r\n";
+        String text =
+                "\uFEFF# in C:\\users\\\r\nlog.dirs=C:\\users\\tmp\\\r\n\u00A0node.id = 7 \r\nnum.partitions=3\u00A0\r\n";
         Path file = Files.writeString(folder.resolve("Server.Properties.txt"), text, StandardCharsets.UTF_16LE);
 
         ConfigLayers layers = ConfigLayers.load(file, List.of(), new Properties());
@@ -79,7 +80,9 @@ class ServerPropertiesTest {
                 .isInstanceOf(SettingsException.class)
                 .hasMessageContaining("server.properties: 2: write a backslash twice");
         assertThat(load("log.dirs=/data # the large disk").remarks())
-                .singleElement().asString().contains("part of the value of log.dirs");
+                .singleElement()
+                .asString()
+                .contains("part of the value of log.dirs");
     }
 
     @Test
@@ -92,6 +95,7 @@ class ServerPropertiesTest {
     }
 
     private ConfigLayers load(String text) throws IOException {
-        return ConfigLayers.load(Files.writeString(folder.resolve("server.properties"), text), List.of(), new Properties());
+        return ConfigLayers.load(
+                Files.writeString(folder.resolve("server.properties"), text), List.of(), new Properties());
     }
 }

@@ -1,0 +1,31 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The tar.gz, and the same as a folder, from which the Debian package is made. Modes are named, so that no umask counts. -->
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>bin</id>
+  <formats><format>dir</format><format>tar.gz</format></formats>
+  <files>
+    <file><source>../../bin/akkord</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode><lineEnding>lf</lineEnding></file>
+    <file><source>../../bin/akkord.bat</source><outputDirectory>bin</outputDirectory><fileMode>0644</fileMode><lineEnding>crlf</lineEnding></file>
+    <file><source>../../bin/jvm.options</source><outputDirectory>conf</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../../application.conf</source><outputDirectory>conf</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../target/akkord-sharding-${project.version}.jar</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>../client/target/akkord-client-${project.version}.jar</source><outputDirectory>clients/java</outputDirectory><fileMode>0644</fileMode></file>
+  </files>
+  <fileSets>
+    <fileSet><directory>../target/lib</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode></fileSet>
+    <!-- left by `akkord archive`: the classes that a node loads, and the defaults of all libraries -->
+    <fileSet><directory>../target/rehearsed</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode></fileSet>
+    <fileSet><directory>../client/target/lib</directory><outputDirectory>clients/java</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode></fileSet>
+    <fileSet>
+      <directory>../../protocol/src/main/proto</directory><outputDirectory>clients/proto</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+      <includes><include>akkord/**</include></includes>
+    </fileSet>
+    <fileSet>
+      <directory>../..</directory><outputDirectory/><fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+      <includes>
+        <include>README.md</include><include>ARCHITECTURE.md</include><include>CHANGELOG.md</include><include>LICENSE</include><include>NOTICE</include>
+        <include>docs/**</include>
+      </includes>
+    </fileSet>
+  </fileSets>
+</assembly>

@@ -1,0 +1,43 @@
+# Where clients begin.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "akkord.labels" . | nindent 4 }}
+spec:
+  selector: {{- include "akkord.labels" . | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092, targetPort: kafka}
+    - {name: grpc, port: 8080, targetPort: grpc}
+---
+# A name for each node, also before it is ready: it gets ready by finding the others.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-nodes
+  labels: {{- include "akkord.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "akkord.labels" . | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092}
+    - {name: grpc, port: 8080}
+    - {name: cluster, port: 25520}
+{{- if .Values.networkPolicy }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "akkord.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "akkord.labels" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 9092}, {port: 8080}]
+    - from:
+        - podSelector:
+            matchLabels: {{- include "akkord.labels" . | nindent 14 }}
+{{- end }}
