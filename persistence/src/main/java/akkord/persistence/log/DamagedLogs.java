@@ -42,12 +42,12 @@ public final class DamagedLogs {
         return logs;
     }
 
-    private Path aside(TopicPartition partition, TopicId topicId, String suffix) {
-        return logsFolder.resolve(LogFiles.aside(LogFiles.noteName(partition, topicId), suffix));
+    private Path aside(TopicPartition partition, TopicId topicId) {
+        return logsFolder.resolve(LogFiles.aside(LogFiles.noteName(partition, topicId), SUFFIX));
     }
 
     public boolean isSetAside(TopicPartition partition, TopicId topicId) {
-        return !kept.isEmpty() && kept.contains(aside(partition, topicId, SUFFIX));
+        return !kept.isEmpty() && kept.contains(aside(partition, topicId));
     }
 
     /**
@@ -61,7 +61,7 @@ public final class DamagedLogs {
         recoveryPoints.write();
         highWatermarks.write();
         Path folder = LogFiles.folder(logsFolder, partition);
-        Path aside = aside(partition, topicId, SUFFIX);
+        Path aside = aside(partition, topicId);
         if (Files.exists(folder)) {
             if (Files.exists(aside)) delete(folder);
             else Files.move(folder, aside, StandardCopyOption.ATOMIC_MOVE);
@@ -73,7 +73,7 @@ public final class DamagedLogs {
 
     /** Removes what is set aside, if there is something. Returns how many bytes that were. */
     public synchronized long drop(TopicPartition partition, TopicId topicId) throws IOException {
-        return drop(aside(partition, topicId, SUFFIX));
+        return drop(aside(partition, topicId));
     }
 
     synchronized long drop(Path aside) throws IOException {
@@ -87,7 +87,7 @@ public final class DamagedLogs {
     synchronized void dropAll(TopicPartition partition) throws IOException {
         for (Path aside : Set.copyOf(kept)) {
             TopicId topic = TopicIdFile.read(aside);
-            if (topic != null && aside.equals(aside(partition, topic, SUFFIX))) drop(aside);
+            if (topic != null && aside.equals(aside(partition, topic))) drop(aside);
         }
     }
 
@@ -95,9 +95,8 @@ public final class DamagedLogs {
      * What is set aside may be all that is left of some records: it is kept for a person to decide about. Returns where it is.
      */
     public synchronized Path keep(TopicPartition partition, TopicId topicId) throws IOException {
-        Path aside = aside(partition, topicId, SUFFIX);
-        Path stray = aside(partition, topicId, StrayLog.SET_ASIDE_SUFFIX);
-        if (Files.exists(stray)) return aside;
+        Path aside = aside(partition, topicId);
+        Path stray = StrayLog.unusedFolder(logsFolder, partition, topicId);
         Files.move(aside, stray, StandardCopyOption.ATOMIC_MOVE);
         force.folder(logsFolder);
         kept.remove(aside);

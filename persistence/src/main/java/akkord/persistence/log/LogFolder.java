@@ -36,8 +36,7 @@ final class LogFolder {
     static void setAside(LogEnvironment environment, TopicPartition partition, Path folder, TopicId former)
             throws IOException {
         environment.recoveryPoints().removeIf(note -> LogFiles.isNoteOf(partition, note));
-        Path aside =
-                folder.resolveSibling(LogFiles.aside(LogFiles.noteName(partition, former), StrayLog.SET_ASIDE_SUFFIX));
+        Path aside = StrayLog.unusedFolder(environment.folder(), partition, former);
         Files.move(folder, aside, StandardCopyOption.ATOMIC_MOVE);
         environment.force().folder(environment.folder());
         LogFiles.LOG.warn(

@@ -3,6 +3,7 @@ package akkord.persistence.log;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,8 +23,17 @@ public record StrayLog(
     static final String SET_ASIDE_SUFFIX = "-stray";
 
     /** Of a partition, or set aside. */
-    static final Pattern FOLDER = Pattern.compile(
-            "(.+)-(\\d{1,9})(\\.[A-Za-z0-9_-]{22}(?:" + SET_ASIDE_SUFFIX + "|" + DamagedLogs.SUFFIX + "))?");
+    static final Pattern FOLDER = Pattern.compile("(.+)-(\\d{1,9})(\\.[A-Za-z0-9_-]{22}(?:\\.\\d+)?(?:"
+            + SET_ASIDE_SUFFIX + "|" + DamagedLogs.SUFFIX + "))?");
+
+    /** Where a log of the partition can be kept, beside those that are kept already. */
+    static Path unusedFolder(Path logsFolder, TopicPartition partition, TopicId topic) {
+        for (int number = 1; ; number++) {
+            String suffix = (number == 1 ? "" : "." + number) + SET_ASIDE_SUFFIX;
+            Path folder = logsFolder.resolve(LogFiles.aside(LogFiles.noteName(partition, topic), suffix));
+            if (!Files.exists(folder)) return folder;
+        }
+    }
 
     /** @param folder whose name {@link #FOLDER} matches */
     static StrayLog in(Path folder) throws IOException {

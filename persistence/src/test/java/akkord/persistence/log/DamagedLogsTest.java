@@ -116,6 +116,19 @@ class DamagedLogsTest {
         f.log = f.environment.openLog(LogFixture.PARTITION, LogFixture.ID, f.settings);
     }
 
+    @Test
+    void aSecondLogThatIsKeptForAPersonOutlivesTheRepairToo() throws IOException {
+        setAside();
+        Path first = damaged().keep(LogFixture.PARTITION, LogFixture.ID);
+        setAside();
+        Path second = damaged().keep(LogFixture.PARTITION, LogFixture.ID);
+        damaged().drop(LogFixture.PARTITION, LogFixture.ID);
+        assertThat(f.environment.strays())
+                .allMatch(stray -> stray.partition().equals(LogFixture.PARTITION))
+                .extracting(StrayLog::folder)
+                .containsExactlyInAnyOrder(first, second);
+    }
+
     private List<String> folders() throws IOException {
         return LogFiles.folders(data.resolve("log"), Pattern.compile(".*"));
     }
