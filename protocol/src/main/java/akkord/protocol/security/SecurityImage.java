@@ -1,5 +1,6 @@
 package akkord.protocol.security;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The users, ACLs and quotas of a cluster at one moment; immutable. It is sent and stored as the change that leads to it from
  * nothing. A part that a change does not touch stays the same object.
  */
+@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.NONE)
 public final class SecurityImage {
     public static final SecurityImage EMPTY = new SecurityImage(Map.of(), Acls.NONE, Map.of());
 
