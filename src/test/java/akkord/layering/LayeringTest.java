@@ -80,6 +80,9 @@ class LayeringTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("akkord.protocol.codec..", "akkord.protocol.door.kafka..")
+                // these two read settings in Kafka's syntax
+                .and()
+                .haveNameNotMatching(".*\\.authentication\\.(JaasUsers|CertificateNames)")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.kafka..")

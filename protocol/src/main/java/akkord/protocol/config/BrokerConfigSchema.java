@@ -25,8 +25,6 @@ public final class BrokerConfigSchema {
             "node.id", "give the node's id with --node-id",
             "log.dir", "give the data folder with --data",
             "log.dirs", "give the data folder with --data",
-            "listeners", "give addresses with --host, --kafka-port and --grpc-port",
-            "advertised.listeners", "give addresses with --host, --kafka-port and --grpc-port",
             "process.roles", "every node does everything; leave it out",
             "controller.quorum.voters", "name nodes to join with --join",
             "controller.quorum.bootstrap.servers", "name nodes to join with --join",
@@ -38,8 +36,11 @@ public final class BrokerConfigSchema {
         return KEYS.values();
     }
 
+    /** Also with the prefix {@code listener.name.NAME.}, where a listener may have it for itself. */
     public static Optional<ConfigKey> key(String name) {
-        return Optional.ofNullable(KEYS.get(name));
+        ConfigKey key = KEYS.get(name);
+        if (key != null) return Optional.of(key);
+        return BrokerListenerKeys.withoutPrefix(name).map(KEYS::get).map(general -> general.prefixed(name));
     }
 
     /** All that is wrong with these settings as a node's initial ones, a sentence each. */
@@ -60,7 +61,10 @@ public final class BrokerConfigSchema {
     }
 
     private static Optional<String> dynamicProblem(String name, String value) {
-        ConfigKey key = KEYS.get(name);
+        ConfigKey key = key(name).orElse(null);
+        if (key != null && name.endsWith("store.location"))
+            return Optional.of(name
+                    + " cannot be changed while a node runs: replace the file, which the node reads again by itself");
         if (key != null && !key.dynamic())
             return Optional.of(name + " cannot be changed while a node runs: set it in the file and restart the node");
         return problem(name, value);
@@ -68,7 +72,7 @@ public final class BrokerConfigSchema {
 
     /** What is wrong with this setting for itself, in a sentence; whether it fits the others is not asked. */
     public static Optional<String> problem(String name, String value) {
-        ConfigKey key = KEYS.get(name);
+        ConfigKey key = key(name).orElse(null);
         return key == null ? Optional.of(unknown(name)) : key.whyNot(value);
     }
 
@@ -85,6 +89,7 @@ public final class BrokerConfigSchema {
                         BrokerLogKeys.ALL,
                         BrokerNetworkKeys.ALL,
                         BrokerBalanceKeys.ALL,
+                        BrokerListenerKeys.ALL,
                         BrokerGroupKeys.ALL,
                         BrokerShareKeys.ALL,
                         BrokerAuthorizerKeys.ALL,

@@ -119,13 +119,15 @@ final class BrokerNetworkKeys {
                             INT,
                             "100",
                             "Milliseconds a connection is kept open after authentication failed, to slow down guessing.")
-                    .atLeast(0),
+                    .atLeast(0)
+                    .inEffect(),
             key(
                             "connections.max.reauth.ms",
                             LONG,
                             "0",
                             "Milliseconds after which an authenticated connection must authenticate again; 0 is never.")
-                    .atLeast(0),
+                    .atLeast(0)
+                    .inEffect(),
             key(
                     "controlled.shutdown.enable",
                     BOOLEAN,

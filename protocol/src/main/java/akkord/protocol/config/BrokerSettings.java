@@ -109,6 +109,14 @@ public final class BrokerSettings {
         return value != null ? value : known(name).defaultText();
     }
 
+    /** The names of what is set for single listeners, sorted. */
+    public List<String> prefixedNames() {
+        return set.keySet().stream()
+                .filter(name -> name.startsWith("listener.name."))
+                .sorted()
+                .toList();
+    }
+
     /** Whether it was set to something other than its default. */
     public boolean isSet(String name) {
         String value = set.get(name);

@@ -50,6 +50,11 @@ public record ConfigKey(
         return new ConfigKey(name, type, defaultText, allowed, broker, effective, dynamic, documentation);
     }
 
+    /** The same setting of one listener, which has no default of its own. */
+    ConfigKey prefixed(String fullName) {
+        return new ConfigKey(fullName, type, null, allowed, brokerName, effective, false, documentation);
+    }
+
     ConfigKey inEffect() {
         return new ConfigKey(name, type, defaultText, allowed, brokerName, true, dynamic, documentation);
     }

@@ -1,5 +1,8 @@
 package akkord.protocol.metadata;
 
+import akkord.protocol.domain.ListenerAddress;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     levels; null: 0.1.0
  * @param featureLevel given by the controller: the {@link FeatureLevel} that the node is to use, which is the cluster's
  * @param featureLevelMax the highest that its build knows
+ * @param listeners of Kafka's protocol, as advertised; {@code host} and {@code kafkaPort} are the inter-broker listener's. Null: there is
+ *     only that one, and it is PLAINTEXT
  */
 public record NodeImage(
         int id,
@@ -35,7 +40,8 @@ public record NodeImage(
         @Nullable Integer minInsyncReplicas,
         @Nullable Integer transactionVersion,
         int featureLevel,
-        int featureLevelMax) {
+        int featureLevelMax,
+        @Nullable List<ListenerAddress> listeners) {
 
     /** Of Kafka's feature {@code transaction.version}, wherever there are {@link Feature#TRANSACTIONS}. */
     public static final int TRANSACTION_VERSION = 2;
@@ -73,7 +79,8 @@ public record NodeImage(
                 null,
                 TRANSACTION_VERSION,
                 FeatureLevel.NEWEST,
-                FeatureLevel.NEWEST);
+                FeatureLevel.NEWEST,
+                null);
     }
 
     public NodeImage withStatus(NodeStatus newStatus) {
@@ -92,7 +99,8 @@ public record NodeImage(
                 minInsyncReplicas,
                 transactionVersion,
                 featureLevel,
-                featureLevelMax);
+                featureLevelMax,
+                listeners);
     }
 
     public NodeImage withEpoch(long newEpoch) {
@@ -111,7 +119,8 @@ public record NodeImage(
                 minInsyncReplicas,
                 transactionVersion,
                 featureLevel,
-                featureLevelMax);
+                featureLevelMax,
+                listeners);
     }
 
     public NodeImage withRecordsId(@Nullable String newId) {
@@ -130,7 +139,8 @@ public record NodeImage(
                 minInsyncReplicas,
                 transactionVersion,
                 featureLevel,
-                featureLevelMax);
+                featureLevelMax,
+                listeners);
     }
 
     public NodeImage withMinInsyncReplicas(int number) {
@@ -149,7 +159,8 @@ public record NodeImage(
                 number,
                 transactionVersion,
                 featureLevel,
-                featureLevelMax);
+                featureLevelMax,
+                listeners);
     }
 
     public NodeImage withFeatureLevels(int inUse, int max) {
@@ -168,7 +179,36 @@ public record NodeImage(
                 minInsyncReplicas,
                 Feature.TRANSACTIONS.isAllowedAt(inUse) ? TRANSACTION_VERSION : null,
                 inUse,
-                max);
+                max,
+                listeners);
+    }
+
+    public NodeImage withListeners(@Nullable List<ListenerAddress> advertised) {
+        return new NodeImage(
+                id,
+                incarnation,
+                host,
+                kafkaPort,
+                grpcPort,
+                clusterPort,
+                rack,
+                version,
+                status,
+                epoch,
+                recordsId,
+                minInsyncReplicas,
+                transactionVersion,
+                featureLevel,
+                featureLevelMax,
+                advertised);
+    }
+
+    /** Where the clients of that listener reach this node; empty if it has none of that name. */
+    public Optional<ListenerAddress> listener(String name) {
+        if (listeners == null) return Optional.of(new ListenerAddress(name, host, kafkaPort));
+        return listeners.stream()
+                .filter(listener -> listener.name().equals(name))
+                .findFirst();
     }
 
     /** Whether this process has all that {@code former}, a process of the same node, counted as stored. */

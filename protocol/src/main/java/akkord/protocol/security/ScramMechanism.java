@@ -48,7 +48,7 @@ public enum ScramMechanism {
         }
     }
 
-    byte[] hmac(byte[] key, String text) {
+    public byte[] hmac(byte[] key, String text) {
         try {
             Mac mac = Mac.getInstance("HmacSHA" + bits);
             mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
@@ -58,7 +58,7 @@ public enum ScramMechanism {
         }
     }
 
-    byte[] hash(byte[] bytes) {
+    public byte[] hash(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-" + bits).digest(bytes);
         } catch (GeneralSecurityException missing) {

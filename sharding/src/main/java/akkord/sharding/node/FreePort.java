@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.protocol.domain.ListenerAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -17,10 +18,20 @@ final class FreePort {
      * @throws StartFailedException it is taken, or the host is no address of this machine
      */
     static int check(String host, int port, String flag, String key) {
+        return bind(host, port, "--host (akkord.host)", flag + " (" + key + ")");
+    }
+
+    /** The same for a further listener. */
+    static int ofListener(String host, ListenerAddress listener) {
+        String setting = "listeners (" + listener + ")";
+        return bind(host, listener.port(), setting, setting);
+    }
+
+    private static int bind(String host, int port, String hostSetting, String portSetting) {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved())
             throw new StartFailedException(
-                    "the host " + host + " is unknown: change --host (akkord.host)", new IOException(host));
+                    "the host " + host + " is unknown: change " + hostSetting, new IOException(host));
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(address);
@@ -29,12 +40,11 @@ final class FreePort {
             String message = String.valueOf(e.getMessage());
             throw new StartFailedException(
                     message.contains("Cannot assign")
-                            ? host + " is no address of this machine: change --host (akkord.host)"
+                            ? host + " is no address of this machine: change " + hostSetting
                             : message.contains("Permission denied")
-                                    ? "may not listen on port " + port + ": choose another with " + flag + " (" + key
-                                            + ")"
+                                    ? "may not listen on port " + port + ": choose another with " + portSetting
                                     : "port " + port + " of " + host + " is taken: end who uses it, or choose another"
-                                            + " with " + flag + " (" + key + ")",
+                                            + " with " + portSetting,
                     e);
         } catch (IOException e) {
             throw new StartFailedException("cannot listen on " + host + ":" + port + ": " + e.getMessage(), e);

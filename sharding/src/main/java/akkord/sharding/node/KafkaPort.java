@@ -18,7 +18,6 @@ import akkord.protocol.share.ShareAccess;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.node.NodeStop.Step;
 import com.typesafe.config.Config;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,8 +33,9 @@ final class KafkaPort {
     }
 
     /** Opens the port; it closes, with its last answers sent, before the partitions do. */
-    static CompletionStage<KafkaDoor> open(ActorSystem<?> system, KafkaDoor.Prepared prepared, String host, int port) {
-        return prepared.bind(new InetSocketAddress(host, port)).thenApply(door -> {
+    static CompletionStage<KafkaDoor> open(
+            ActorSystem<?> system, KafkaDoor.Prepared prepared, KafkaListeners listeners) {
+        return prepared.bind(listeners.ports()).thenApply(door -> {
             NodeStop.at(system, Step.CLOSE_DOORS, "kafka", door::close);
             return door;
         });

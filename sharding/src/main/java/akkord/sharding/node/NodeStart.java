@@ -2,7 +2,6 @@ package akkord.sharding.node;
 
 import akka.Done;
 import akka.actor.BootstrapSetup;
-import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.PartitionContext;
@@ -26,6 +25,7 @@ import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.security.listener.NodeSecurity;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.balance.BalanceContext;
 import akkord.sharding.balance.BalancerHost;
@@ -137,22 +137,28 @@ final class NodeStart {
         Addresses addresses = again
                 ? Addresses.checkAgain(settings, () -> LockSupport.parkNanos(PORT_PAUSE_NANOS))
                 : Addresses.check(settings);
+        ImageCache cache = new ImageCache(settings.bounds().metadataWaitingMax());
+        NodeSecurity security =
+                PortSecurity.read(broker, effective, plan.others().isEmpty(), cache, clock);
+        KafkaListeners listeners = KafkaListeners.check(settings, addresses, broker, security);
+        PortSecurity.warning(security, listeners, addresses).ifPresent(LOG::warn);
         CompletableFuture<NodeLogs> logs =
                 CompletableFuture.supplyAsync(() -> FolderPlane.open(data, effective, live, clock), BESIDE);
         unowned = logs;
-        ActorSystem<?> actors = actorSystem(addresses);
+        ActorSystem<?> actors = actorSystem(addresses, security);
         system = actors;
+        PortSecurity.renewCertificates(actors, security, effective);
         NodeStop.at(actors, Step.HAND_OVER, "start", () -> {
             steps.stop(new ClusterLostException("the cluster has removed this node while it started"));
             return CompletableFuture.completedFuture(Done.getInstance());
         });
-        ImageCache cache = new ImageCache(settings.bounds().metadataWaitingMax());
         ClusterLog events = new ClusterLog(settings.nodeId(), settings.bounds().eventsRememberedMax(), clock);
         MembershipPlane membership = new MembershipPlane(actors, settings, effective, plan, remembered, cache, events);
         CompletionStage<Boolean> joined = membership.join(data.own(), clock);
         LOG.debug("the actor system has started");
 
-        ReplicaPlane replicas = new ReplicaPlane(actors, settings.nodeId(), effective, broker, cache);
+        ReplicaPlane replicas =
+                new ReplicaPlane(actors, settings.nodeId(), effective, broker, cache, security.interBroker());
         AtomicReference<TransactionAccess> coordinators = new AtomicReference<>(TransactionAccess.NONE);
         PartitionPlane partitions = partitions(
                 actors,
@@ -162,7 +168,7 @@ final class NodeStart {
                 replicas.replication(),
                 ofThisProcess,
                 coordinators::get);
-        NodeImage process = self(addresses, ofThisProcess.incarnation());
+        NodeImage process = self(addresses, listeners, ofThisProcess.incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
@@ -244,15 +250,15 @@ final class NodeStart {
         LOG.debug("{} partitions are open", opened);
         openDoors(
                 actors,
-                addresses,
+                listeners,
                 steps.await("making the gRPC port", grpc),
                 steps.await("making the Kafka port", kafka));
         return new Node(settings, addresses, data, actors);
     }
 
-    private void openDoors(ActorSystem<?> actors, Addresses addresses, GrpcDoor grpc, KafkaDoor.Prepared kafka) {
+    private void openDoors(ActorSystem<?> actors, KafkaListeners listeners, GrpcDoor grpc, KafkaDoor.Prepared kafka) {
         CompletionStage<OpenDoor> opening = grpc.open();
-        CompletionStage<KafkaDoor> beside = KafkaPort.open(actors, kafka, settings.host(), addresses.kafkaPort());
+        CompletionStage<KafkaDoor> beside = KafkaPort.open(actors, kafka, listeners);
         OpenDoor door = steps.await("opening the gRPC port", opening);
         NodeStop.at(actors, Step.CLOSE_DOORS, "gRPC port", door::unbind);
         NodeStop.at(actors, Step.DRAIN_DOORS, "gRPC calls", door::drain);
@@ -317,28 +323,31 @@ final class NodeStart {
         }
     }
 
-    private ActorSystem<?> actorSystem(Addresses addresses) {
+    private ActorSystem<?> actorSystem(Addresses addresses, NodeSecurity security) {
         try {
-            BootstrapSetup setup = BootstrapSetup.create()
-                    .withConfig(AkkaConfig.of(settings, addresses, effective))
-                    .withClassloader(LibraryDefaults.loader());
-            return ActorSystem.create(Behaviors.empty(), SYSTEM_NAME, ActorSystemSetup.create(setup));
+            BootstrapSetup setup = BootstrapSetup.create().withClassloader(LibraryDefaults.loader());
+
+            return ActorSystem.create(
+                    Behaviors.empty(),
+                    SYSTEM_NAME,
+                    PortSecurity.akkaSetup(security, setup, AkkaConfig.of(settings, addresses, effective)));
         } catch (RuntimeException e) {
             throw new StartFailedException("the actor system did not start: " + e.getMessage(), e);
         }
     }
 
-    private NodeImage self(Addresses addresses, String incarnation) {
+    private NodeImage self(Addresses addresses, KafkaListeners listeners, String incarnation) {
         return new NodeImage(
                         settings.nodeId(),
                         incarnation,
                         settings.advertisedHost(),
-                        addresses.kafkaPort(),
+                        listeners.interBrokerPort(),
                         addresses.grpcPort(),
                         addresses.clusterPort(),
                         settings.rack(),
                         Version.TEXT,
                         NodeStatus.UP)
+                .withListeners(listeners.registered())
                 .withMinInsyncReplicas(broker.integer("min.insync.replicas"));
     }
 

@@ -13,6 +13,7 @@ import akkord.protocol.door.kafka.replica.ReplicaFetchSettings;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.security.listener.ListenerSecurity;
 import akkord.sharding.node.NodeStop.Step;
 import com.typesafe.config.Config;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +28,14 @@ final class ReplicaPlane implements ControllerAccess {
     private final Replication replication;
     private volatile @Nullable ControllerAccess controller;
 
-    ReplicaPlane(ActorSystem<?> system, int nodeId, Config effective, BrokerSettings broker, MetadataCache cache) {
-        fetchers = new KafkaReplicaFetchers(ReplicaFetchSettings.of(effective, broker), nodeId, cache);
+    ReplicaPlane(
+            ActorSystem<?> system,
+            int nodeId,
+            Config effective,
+            BrokerSettings broker,
+            MetadataCache cache,
+            ListenerSecurity interBroker) {
+        fetchers = new KafkaReplicaFetchers(ReplicaFetchSettings.of(effective, broker), nodeId, cache, interBroker);
         NodeStop.at(system, Step.DRAIN_DOORS, "replica fetchers", fetchers::close);
         BatchedChannel channel = new BatchedChannel(
                 nodeId,

@@ -74,7 +74,7 @@ final class BrokerBlock {
         });
     }
 
-    private static String text(ConfigValue value) {
+    static String text(ConfigValue value) {
         if (value instanceof ConfigList list)
             return list.stream().map(item -> String.valueOf(item.unwrapped())).collect(Collectors.joining(","));
         return String.valueOf(value.unwrapped());

@@ -41,7 +41,7 @@ final class KafkaNames {
      *
      * @param layer resolved, its block {@code broker} flat
      * @param remark gets a sentence for what is left out
-     * @throws SettingsException a name, or a listener, that must not be left out
+     * @throws SettingsException a name that must not be left out
      */
     static Config placed(Config layer, Config reference, Consumer<String> remark) {
         KafkaNames names = new KafkaNames(layer, reference, remark);
@@ -66,7 +66,7 @@ final class KafkaNames {
                 found.put(name, value);
                 placed = placed.withoutPath(ConfigUtil.joinPath(BrokerBlock.NAME, name));
             });
-        Map<String, ConfigValue> own = Equivalents.of(found, remark);
+        Map<String, ConfigValue> own = Equivalents.of(found);
         own.forEach(this::put);
         placed = KafkaQuorum.joined(placed, reference, found, remark);
         found.forEach(this::place);

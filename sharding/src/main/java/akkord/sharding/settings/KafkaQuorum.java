@@ -27,7 +27,7 @@ final class KafkaQuorum {
      */
     static Config joined(Config layer, Config reference, Map<String, ConfigValue> kafka, Consumer<String> remark) {
         if (kafka.isEmpty() || layer.hasPathOrNull(JOIN)) return layer;
-        Config all = layer.withFallback(reference);
+        Config all = InterBrokerAddress.asFarAsKnown(layer, kafka).withFallback(reference);
         String advertised = text(all.getValue("akkord.advertised-host"));
         String self = advertised.isEmpty() ? text(all.getValue("akkord.host")) : advertised;
         boolean isOneOfSeveral = kafka.containsKey("zookeeper.connect")

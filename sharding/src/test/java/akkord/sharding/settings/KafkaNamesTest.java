@@ -53,8 +53,7 @@ class KafkaNamesTest {
         assertThat(layers.remarks())
                 .anyMatch(remark -> remark.contains("num.partitons") && remark.contains("did you mean num.partitions?"))
                 .anyMatch(remark -> remark.endsWith("no meaning here and are left out: "
-                        + "controller.listener.names, controller.quorum.bootstrap.servers, listener.name.internal.ssl.key.password, "
-                        + "listener.security.protocol.map, log.message.format.version, process.roles"))
+                        + "controller.quorum.bootstrap.servers, log.message.format.version, process.roles"))
                 .hasSize(2);
     }
 
@@ -80,9 +79,9 @@ class KafkaNamesTest {
         assertThatThrownBy(() -> file("application.conf", "Akkord { node-id = 3 }"))
                 .isInstanceOf(SettingsException.class)
                 .hasMessageContaining("did you mean akkord?");
-        assertThatThrownBy(() -> file("server.properties", "listeners=SSL://:9093"))
+        assertThatThrownBy(() -> file("server.properties", "listeners=OUTSIDE://:9093"))
                 .isInstanceOf(SettingsException.class)
-                .hasMessageContaining("encryption is not offered yet");
+                .hasMessageContaining("must give the listener OUTSIDE one of");
     }
 
     @Test

@@ -66,6 +66,10 @@ final class MeantDifferences {
                     ".*/configs\\[socket\\.send\\.buffer\\.bytes\\]/value",
                     "the system fits it to the connection"),
             new Meant(
+                    ALL_OF_A_NODE,
+                    ".*/configs\\[sasl\\.enabled\\.mechanisms\\]/value",
+                    "there is no Kerberos, so the default is SCRAM"),
+            new Meant(
                     "settings: a node's logger",
                     ".*/(value|configType)",
                     "each has its own level; that it is text, Kafka does not say"),

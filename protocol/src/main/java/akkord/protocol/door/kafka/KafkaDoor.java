@@ -1,10 +1,13 @@
 package akkord.protocol.door.kafka;
 
 import akkord.protocol.door.kafka.connection.Listener;
+import akkord.protocol.door.kafka.connection.ListenerPort;
 import akkord.protocol.door.kafka.connection.Services;
 import akkord.protocol.door.kafka.connection.TransferCounters;
+import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -77,7 +80,12 @@ public final class KafkaDoor {
 
         /** Opens the port, as {@link KafkaDoor#bind}. */
         public CompletionStage<KafkaDoor> bind(InetSocketAddress address) {
-            return Listener.bind(settings.listener(), services, settings.transport(), address)
+            return bind(List.of(new ListenerPort(address, ListenerSecurity.OPEN)));
+        }
+
+        /** Opens a port for each listener; they share threads, memory and the limits on connections. */
+        public CompletionStage<KafkaDoor> bind(List<ListenerPort> ports) {
+            return Listener.bind(settings.listener(), services, settings.transport(), ports)
                     .thenApply(listener -> new KafkaDoor(listener, workers, counters, table))
                     .whenComplete((door, failure) -> {
                         if (failure != null) workers.shutdown();

@@ -3,6 +3,7 @@ package akkord.protocol.door.kafka;
 import akkord.protocol.door.kafka.cluster.ClusterRequests;
 import akkord.protocol.door.kafka.connection.RequestKinds;
 import akkord.protocol.door.kafka.connection.RequestRow;
+import akkord.protocol.door.kafka.connection.SaslRequests;
 import akkord.protocol.door.kafka.fetch.FetchRequests;
 import akkord.protocol.door.kafka.follower.ReplicaFetchHandler;
 import akkord.protocol.door.kafka.group.GroupRequests;
@@ -48,6 +49,7 @@ public final class RequestTable implements RequestKinds {
                         ShareRequests.rows(context, leaders, current, shareOffsets),
                         TopicRequests.rows(context, leaders, changes, topicWaitMax),
                         SettingRequests.rows(context, changes),
+                        SaslRequests.rows(),
                         ClusterRequests.rows(context, this::rows))
                 .flatMap(List::stream)
                 .toList();

@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.cluster;
 
+import akkord.protocol.domain.ListenerAddress;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Operations;
@@ -41,16 +42,18 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
                 .setClusterAuthorizedOperations(Operations.CLUSTER.bits(request.includeClusterAuthorizedOperations()));
         for (NodeImage node : new TreeMap<>(image.nodes()).values()) {
             boolean fenced = !node.status().serves() && node.id() != context.nodeId();
-            if (!fenced || request.includeFencedBrokers()) response.brokers().add(node(node, fenced));
+            if (!fenced || request.includeFencedBrokers())
+                node.listener(call.listener())
+                        .ifPresent(at -> response.brokers().add(node(node, at, fenced)));
         }
         call.answer(response);
     }
 
-    private static DescribeClusterBroker node(NodeImage node, boolean fenced) {
+    private static DescribeClusterBroker node(NodeImage node, ListenerAddress at, boolean fenced) {
         return new DescribeClusterBroker()
                 .setBrokerId(node.id())
-                .setHost(node.host())
-                .setPort(node.kafkaPort())
+                .setHost(at.host())
+                .setPort(at.port())
                 .setRack(node.rack())
                 .setIsFenced(fenced);
     }

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
  * Counts a connection against the limits, which are for clients: a node that follows another is neither counted nor refused,
  * or clients could keep replicas from their leader. Kafka has a listener of its own for nodes; here all come to one port, and
  * perhaps from one address, so that only the first request tells them apart. Who comes when there are too many is therefore
- * heard before it is refused. Leaves the pipeline with that request. Event loop only.
+ * heard before it is refused. Where nodes prove what they are, the claim counts only once the login has shown it.
+ * Leaves the pipeline with that request. Event loop only.
  */
 final class Admission extends ChannelInboundHandlerAdapter {
 
@@ -30,6 +31,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
     private final ConnectionLimits limits;
     private final InetAddress address;
+    private final boolean nodesLogIn;
     private Place place = Place.NONE;
 
     private enum Place {
@@ -39,7 +41,8 @@ final class Admission extends ChannelInboundHandlerAdapter {
         BEYOND
     }
 
-    Admission(ConnectionLimits limits, InetAddress address) {
+    Admission(ConnectionLimits limits, InetAddress address, boolean nodesLogIn) {
+        this.nodesLogIn = nodesLogIn;
         this.limits = limits;
         this.address = address;
     }
@@ -70,7 +73,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (isFollower((ByteBuf) message)) {
-            leave();
+            if (!nodesLogIn) leave();
         } else if (place == Place.BEYOND) {
             ((ByteBuf) message).release();
             refuse(context);
@@ -82,14 +85,14 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
     private void refuse(ChannelHandlerContext context) {
         LOG.info("refusing a Kafka connection of {}: {} connections are open", address, limits.total());
-        context.close();
+        context.channel().close();
     }
 
     /** A node sends its first request in one piece. */
-    private static boolean isFollower(ByteBuf first) {
+    private boolean isFollower(ByteBuf first) {
         int begin = first.readerIndex();
         return first.readableBytes() > CLIENT_ID_AT + Listener.FOLLOWERS_CLIENT_ID.length()
-                && first.getShort(begin + KEY_AT) == ApiKeys.FETCH.id
+                && first.getShort(begin + KEY_AT) == (nodesLogIn ? ApiKeys.SASL_HANDSHAKE : ApiKeys.FETCH).id
                 && Listener.FOLLOWERS_CLIENT_ID.contentEquals(first.getCharSequence(
                         begin + CLIENT_ID_AT, Listener.FOLLOWERS_CLIENT_ID.length(), StandardCharsets.ISO_8859_1));
     }

@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.connection;
 
+import akkord.protocol.security.Caller;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeMap;
@@ -34,6 +35,7 @@ public final class Call {
     }
 
     private final Connection connection;
+    private final Caller caller;
     private final RequestRow kind;
     private final ByteBuf frame;
     private final short version;
@@ -50,6 +52,7 @@ public final class Call {
 
     Call(Connection connection, RequestRow kind, ByteBuf frame, RequestDecoder.Decoded decoded) {
         this.connection = connection;
+        this.caller = connection.login().caller();
         this.kind = kind;
         this.frame = frame;
         this.version = RequestDecoder.apiVersion(frame);
@@ -70,6 +73,16 @@ public final class Call {
 
     public @Nullable String clientId() {
         return clientId;
+    }
+
+    /** Who has sent it. */
+    public Caller caller() {
+        return caller;
+    }
+
+    /** The name of the listener that it came in at: clients are told the addresses of that one. */
+    public String listener() {
+        return connection.login().listener().name();
     }
 
     public InetAddress clientAddress() {
@@ -218,6 +231,10 @@ public final class Call {
     @Nullable
     Outcome outcome() {
         return outcome.get();
+    }
+
+    Connection connection() {
+        return connection;
     }
 
     int correlationId() {

@@ -1,19 +1,17 @@
 package akkord.protocol.door.kafka.connection;
 
 import akkord.protocol.door.kafka.connection.Call.Outcome;
+import akkord.protocol.door.kafka.login.Login;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayDeque;
-import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,24 +36,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final Liveness liveness;
     private final FrameReader frames;
     private final Channel channel;
-    private final ResponseEncoder encoder;
+    private final Login login;
+    private final CallQueue calls;
     private final PartialRequests.Share room;
-    private final UnsentAnswers unsentOfAll;
-    /** Of answers, without regions. */
-    private final UnsentAnswers.Share unsent;
-
-    private final ArrayDeque<Call> underWay = new ArrayDeque<>();
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
-    private long requestBytesUnderWay;
-    private long requestElementsUnderWay;
-    private long regionBytesUnsent;
 
     private boolean reading;
     /** The client is gone; what it has sent whole is still taken. */
     private boolean inputEnded;
-    /** An answer is ready, but the client has not taken enough of the earlier ones. */
-    private boolean stalled;
-
     /** Another protocol was answered: what comes until the client has hung up is thrown away. */
     private boolean saidGoodbye;
 
@@ -64,35 +52,32 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             Services services,
             SharedMemory memory,
             Channel channel,
-            FrameAllocator allocator) {
+            FrameAllocator allocator,
+            Login login) {
+        this.login = login;
         this.settings = settings;
         this.liveness = new Liveness(settings);
         this.room = memory.partialRequests().share(this::scheduleDrain);
-        this.unsentOfAll = memory.unsentAnswers();
-        this.unsent = unsentOfAll.share();
         this.services = services;
         this.channel = channel;
         this.frames = new FrameReader(allocator, channel.alloc(), settings.requestBytesMax(), this);
-        this.encoder =
-                new ResponseEncoder(settings.regionBytesMin(), services.counters(), this::regionSent, this::answerSent);
+        this.calls = new CallQueue(
+                settings,
+                services.counters(),
+                memory.unsentAnswers(),
+                channel,
+                liveness,
+                this::scheduleDrain,
+                this::hangUp);
     }
 
     /** Whether another request may be taken now. */
     @Override
     public boolean isReady() {
-        return !liveness.isEnding() && !frames.awaitsRoom() && (inputEnded || isWithinBounds());
-    }
-
-    private boolean isWithinBounds() {
-        return underWay.size() < settings.requestsUnderWayMax()
-                && requestBytesUnderWay < settings.requestBytesUnderWayMax()
-                && requestElementsUnderWay < settings.requestElementsMax()
-                && maySend();
-    }
-
-    /** Answers beyond these bounds wait as messages, which hold no copies and no memory of the network. */
-    private boolean maySend() {
-        return channel.isWritable() && regionBytesUnsent < settings.regionBytesUnsentMax() && unsent.hasRoom();
+        return !liveness.isEnding()
+                && !login.isChecking()
+                && !frames.awaitsRoom()
+                && (inputEnded || calls.isWithinBounds());
     }
 
     @Override
@@ -102,6 +87,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         frames.read((ByteBuf) message);
         // The channel would read on until its end of the read otherwise.
         if (!isReady() && !saidGoodbye) channel.config().setAutoRead(false);
+    }
+
+    @Override
+    public int frameBytesMin() {
+        return login.expectsBareToken() ? 0 : RequestDecoder.HEADER_BYTES_MIN;
+    }
+
+    @Override
+    public int frameBytesMax() {
+        return login.requestBytesMax();
     }
 
     @Override
@@ -117,12 +112,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     @Override
     public void frame(ByteBuf frame) {
         liveness.frameEnded();
+        if (login.expectsBareToken()) SaslRequests.bareToken(this, frame);
+        else request(frame);
+    }
+
+    private void request(ByteBuf frame) {
         RequestRow kind = services.kinds().find(RequestDecoder.apiKey(frame));
         short version = RequestDecoder.apiVersion(frame);
         if (kind == null || (!kind.honours(version) && kind.key() != ApiKeys.API_VERSIONS)) {
             String what = kind == null ? "request kind " + RequestDecoder.apiKey(frame) : kind.key().name;
             frame.release();
             hangUp("it sent " + what + " version " + version + ", which is not offered");
+            return;
+        }
+        String objection = login.objection(kind.key());
+        if (objection != null) {
+            frame.release();
+            hangUp(objection);
             return;
         }
         RequestDecoder.Decoded decoded;
@@ -134,9 +140,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             return;
         }
         Call call = new Call(this, kind, frame, decoded);
-        underWay.add(call);
-        requestBytesUnderWay += call.frameBytes();
-        requestElementsUnderWay += call.elements();
+        calls.add(call);
         services.counters().requests().increment();
         dispatch(kind, call, decoded);
     }
@@ -163,8 +167,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     }
 
     void hurryBefore(Call later) {
-        if (underWay.peek() == later) return; // as nearly always
-        List.copyOf(underWay).stream().takeWhile(call -> call != later).forEach(Call::hurry);
+        calls.hurryBefore(later);
     }
 
     /** {@code call} has its outcome. Any thread. */
@@ -179,7 +182,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     }
 
     /** False when the event loop has stopped. Any thread. */
-    private boolean scheduleDrain() {
+    boolean scheduleDrain() {
         if (!drainScheduled.compareAndSet(false, true)) return true;
         try {
             channel.eventLoop().execute(this::drain);
@@ -203,77 +206,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     private void drain() {
         try {
-            sendReady();
+            drainScheduled.set(false);
+            calls.sendReady();
             readOnOrOff();
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         }
-        if (liveness.isEnding() && underWay.isEmpty() && !saidGoodbye) closeAfterFlush();
-    }
-
-    private void sendReady() {
-        drainScheduled.set(false);
-        stalled = false;
-        countUnsent();
-        while (writeReady()) {
-            liveness.active();
-            channel.flush();
-            countUnsent();
-        }
-        stalled = isHeadReady();
-    }
-
-    private boolean isHeadReady() {
-        Call head = underWay.peek();
-        return head != null && head.outcome() != null;
-    }
-
-    private boolean writeReady() {
-        boolean written = false;
-        // When all together have too much, what was written is counted before the next one.
-        while (isHeadReady() && maySend() && !(written && unsentOfAll.isFull())) {
-            Call head = underWay.remove();
-            requestBytesUnderWay -= head.frameBytes();
-            requestElementsUnderWay -= head.elements();
-            written |= conclude(head);
-        }
-        return written;
-    }
-
-    private boolean conclude(Call call) {
-        Outcome outcome = call.outcome();
-        call.releaseBytes();
-        if (outcome instanceof Outcome.HangUp hangUp) {
-            hangUp(hangUp.why());
-            abandonUnderWay();
-        }
-        if (!(outcome instanceof Outcome.Answer answer)) return false;
-        try {
-            regionBytesUnsent += encoder.write(channel, call, answer, !unsentOfAll.isFull());
-            return true;
-        } catch (IOException | RuntimeException | OutOfMemoryError fault) {
-            call.freeAnswer();
-            LOG.error("the answer to a {} request could not be written", call.key().name, fault);
-            hangUp("the answer to its " + call.key().name + " request could not be written");
-            abandonUnderWay();
-            return false;
-        }
-    }
-
-    private void regionSent(long bytes) {
-        regionBytesUnsent -= bytes;
-        liveness.active();
-        if (stalled || !unsent.isEmpty() || !channel.config().isAutoRead()) scheduleDrain();
-    }
-
-    /** The last bytes of an answer are with the system, or lost; the channel counts them off right after this. */
-    private void answerSent() {
-        if (!unsent.isEmpty()) scheduleDrain();
-    }
-
-    private void countUnsent() {
-        ChannelOutboundBuffer written = channel.unsafe().outboundBuffer();
-        unsent.count(written == null ? 0 : written.totalPendingWriteBytes());
+        if (liveness.isEnding() && calls.isEmpty() && !saidGoodbye) closeAfterFlush();
     }
 
     private void readOnOrOff() {
@@ -288,11 +227,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     /** Ends the connection once what was asked before is answered. */
     @Override
     public void hangUp(String why) {
-        if (liveness.isEnding()) return;
+        if (!liveness.isEnding()) refuse(why);
+    }
+
+    /** The same, and the log tells it also when the client has not waited. */
+    void refuse(String why) {
         liveness.end();
         LOG.info("closing the Kafka connection of {}: {}", channel.remoteAddress(), why);
-        if (underWay.isEmpty()) closeAfterFlush();
-        else List.copyOf(underWay).forEach(Call::hurry);
+        if (calls.isEmpty()) closeAfterFlush();
+        else calls.hurryAll();
     }
 
     private void closeAfterFlush() {
@@ -305,7 +248,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         liveness.end();
         saidGoodbye = true;
         LOG.info("{} spoke {} to the Kafka port", channel.remoteAddress(), protocol);
-        channel.writeAndFlush(ForeignAnswer.to(protocol, services.page()))
+        channel.writeAndFlush(ForeignAnswer.to(
+                        protocol, login.listener().protocol().hasSasl() ? Page.BEFORE_LOGIN : services.page()))
                 .addListener(done -> ((DuplexChannel) channel).shutdownOutput());
         channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -314,7 +258,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     void drainAndClose() {
         channel.eventLoop().execute(() -> {
             liveness.end();
-            List.copyOf(underWay).forEach(Call::hurry);
+            calls.hurryAll();
             drain();
         });
     }
@@ -357,16 +301,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             frames.deliver();
         } finally {
             liveness.end();
-            abandonUnderWay();
+            calls.abandonUnderWay();
             frames.close();
-            countUnsent();
+            calls.countUnsent();
         }
-    }
-
-    private void abandonUnderWay() {
-        List<Call> abandoned = List.copyOf(underWay);
-        underWay.clear();
-        abandoned.forEach(Call::abandon);
     }
 
     @Override
@@ -391,6 +329,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     InetAddress address() {
         return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    }
+
+    Login login() {
+        return login;
     }
 
     Channel channel() {

@@ -46,6 +46,16 @@ public final class FrameReader {
         /** Takes over the reference. */
         void frame(ByteBuf frame);
 
+        /** Of the next frame. */
+        default int frameBytesMin() {
+            return RequestDecoder.HEADER_BYTES_MIN;
+        }
+
+        /** Of the next frame, where that is less than the reader's own bound. */
+        default int frameBytesMax() {
+            return Integer.MAX_VALUE;
+        }
+
         void foreign(ForeignProtocol protocol);
 
         void hangUp(String why);
@@ -125,10 +135,11 @@ public final class FrameReader {
             return false;
         }
         beforeFirstFrame = false;
-        if (size < RequestDecoder.HEADER_BYTES_MIN || size > frameBytesMax) {
+        int most = Math.min(frameBytesMax, frames.frameBytesMax());
+        if (size < frames.frameBytesMin() || size > most) {
             refused = true;
-            frames.hangUp("it announced a request of " + size + " bytes; " + RequestDecoder.HEADER_BYTES_MIN + " to "
-                    + frameBytesMax + " are accepted");
+            frames.hangUp("it announced a request of " + size + " bytes; " + frames.frameBytesMin() + " to " + most
+                    + " are accepted");
             return false;
         }
         if (in.readableBytes() - LENGTH_BYTES >= size) {

@@ -1,9 +1,15 @@
 package akkord.protocol.door.kafka.connection;
 
+import akkord.protocol.config.SecurityProtocol;
+import akkord.protocol.door.kafka.login.ChannelTls;
+import akkord.protocol.door.kafka.login.Login;
+import akkord.protocol.door.kafka.login.PendingLogins;
 import akkord.protocol.partition.EventLoops;
+import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -18,12 +24,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts connections on one port, limits and watches them, and ends them in an orderly way. */
+/** Accepts connections on the ports of a door, limits and watches them all together, and ends them in an orderly way. */
 public final class Listener {
 
     /** What the client id begins with of a node that follows another: its connections are not limited. */
@@ -43,7 +51,8 @@ public final class Listener {
     private final EventLoopGroup loops;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
-    private volatile @Nullable Channel server;
+    private final PendingLogins pendingLogins = new PendingLogins();
+    private final List<Channel> servers = new CopyOnWriteArrayList<>();
     private volatile boolean closing;
 
     private Listener(ListenerSettings settings, Services services, Transport transport) {
@@ -58,26 +67,42 @@ public final class Listener {
     /** Fails with {@link java.io.IOException} when the address cannot be had. */
     public static CompletionStage<Listener> bind(
             ListenerSettings settings, Services services, Transport transport, InetSocketAddress address) {
+        return bind(settings, services, transport, List.of(new ListenerPort(address, ListenerSecurity.OPEN)));
+    }
+
+    /** All of them, or none. */
+    public static CompletionStage<Listener> bind(
+            ListenerSettings settings, Services services, Transport transport, List<ListenerPort> ports) {
         Listener listener = new Listener(settings, services, transport);
-        CompletableFuture<Listener> bound = new CompletableFuture<>();
-        listener.bootstrap(transport).bind(address).addListener((io.netty.channel.ChannelFutureListener) done -> {
-            if (done.isSuccess()) {
-                listener.opened(done.channel());
-                bound.complete(listener);
-            } else {
-                listener.loops.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
-                bound.completeExceptionally(done.cause());
-            }
+        CompletableFuture<Listener> bound = CompletableFuture.completedFuture(listener);
+        for (ListenerPort port : ports) bound = bound.thenCompose(before -> listener.open(transport, port));
+        return bound.whenComplete((all, failure) -> {
+            if (failure != null) listener.loops.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+            else
+                listener.servers
+                        .get(0)
+                        .eventLoop()
+                        .scheduleAtFixedRate(listener::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         });
-        return bound;
     }
 
-    private void opened(Channel channel) {
-        server = channel;
-        channel.eventLoop().scheduleAtFixedRate(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    private CompletionStage<Listener> open(Transport transport, ListenerPort port) {
+        ListenerSecurity security = port.security();
+        ChannelTls tls = security.protocol().isEncrypted() ? new ChannelTls(security) : null;
+        if (tls != null)
+            LOG.info("listener {} is {}, encrypted by {}", security.name(), security.protocol(), tls.engine());
+        CompletableFuture<Listener> opened = new CompletableFuture<>();
+        ChannelFuture binding =
+                bootstrap(transport, channel -> accept(channel, security, tls)).bind(port.address());
+        servers.add(binding.channel());
+        binding.addListener(done -> {
+            if (done.isSuccess()) opened.complete(this);
+            else opened.completeExceptionally(done.cause());
+        });
+        return opened;
     }
 
-    private ServerBootstrap bootstrap(Transport transport) {
+    private ServerBootstrap bootstrap(Transport transport, Consumer<Channel> onAccepted) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loops)
                 .channel(transport.serverChannel())
@@ -90,7 +115,7 @@ public final class Listener {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        accept(channel);
+                        onAccepted.accept(channel);
                     }
                 });
         if (settings.sendBufferBytes() > 0) bootstrap.childOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
@@ -99,27 +124,38 @@ public final class Listener {
         return bootstrap;
     }
 
-    /** A filter for TLS, or the states of SASL, would go into the pipeline here, before the connection. */
-    private void accept(Channel channel) {
+    private void accept(Channel channel, ListenerSecurity security, @Nullable ChannelTls tls) {
         EventLoops.carriesWork(channel.eventLoop());
         InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        Admission admission = new Admission(limits, address);
+        Admission admission = new Admission(limits, address, security.secret().isPresent());
         if (closing || !admission.enter()) {
             LOG.info("refusing a Kafka connection of {}: {} connections are open", address, limits.total());
             channel.close();
             return;
         }
         FrameAllocator allocator = new FrameAllocator();
-        channel.config().setRecvByteBufAllocator(allocator);
-        Connection connection = new Connection(settings.connection(), services, memory, channel, allocator);
+        Login login = login(channel, address, security, admission);
+        Connection connection = new Connection(settings.connection(), services, memory, channel, allocator, login);
         connections.add(connection);
         channel.closeFuture().addListener(ended -> {
             admission.leave();
             connections.remove(connection);
             if (closing && connections.isEmpty()) allEnded.complete(null);
         });
+        if (tls == null) channel.config().setRecvByteBufAllocator(allocator);
+        else EncryptedTransfer.addTo(channel, tls, login);
         channel.pipeline().addLast(admission, connection);
         if (closing) connection.drainAndClose();
+    }
+
+    private Login login(Channel channel, InetAddress address, ListenerSecurity security, Admission admission) {
+        Runnable cameIn = security.protocol() == SecurityProtocol.PLAINTEXT
+                ? () -> {}
+                : pendingLogins.enter(channel, address, security.bounds());
+        return new Login(security, address, channel.eventLoop(), caller -> {
+            cameIn.run();
+            if (caller.node()) admission.leave();
+        });
     }
 
     private void sweep() {
@@ -147,11 +183,9 @@ public final class Listener {
         }
     }
 
-    /** The port, also when any was asked for. */
+    /** The first port, also when any was asked for. */
     public int port() {
-        Channel channel = server;
-        if (channel == null) throw new IllegalStateException("not bound");
-        return ((InetSocketAddress) channel.localAddress()).getPort();
+        return ((InetSocketAddress) servers.get(0).localAddress()).getPort();
     }
 
     public int openConnections() {
@@ -161,8 +195,7 @@ public final class Listener {
     /** Accepts and reads nothing more, answers what is under way, then ends; completes when all is closed. */
     public CompletionStage<Void> close() {
         closing = true;
-        Channel channel = server;
-        if (channel != null) channel.close();
+        servers.forEach(Channel::close);
         connections.forEach(Connection::drainAndClose);
         if (connections.isEmpty()) allEnded.complete(null);
         CompletableFuture<Void> stopped = new CompletableFuture<>();

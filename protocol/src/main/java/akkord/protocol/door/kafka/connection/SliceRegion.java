@@ -1,6 +1,10 @@
 package akkord.protocol.door.kafka.connection;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultFileRegion;
+import java.io.EOFException;
+import java.io.IOException;
 import java.util.function.LongConsumer;
 
 /**
@@ -16,6 +20,22 @@ final class SliceRegion extends DefaultFileRegion {
         super(records.slice().channel(), records.slice().position(), records.sizeInBytes());
         this.records = records;
         this.onSent = onSent;
+    }
+
+    /** A copy of so many of its bytes, where sendfile cannot serve. */
+    ByteBuf read(ByteBufAllocator memory, int from, int bytes) throws IOException {
+        ByteBuf piece = memory.directBuffer(bytes, bytes);
+        try {
+            while (piece.isWritable())
+                if (piece.writeBytes(
+                                records.slice().channel(),
+                                position() + from + piece.writerIndex(),
+                                piece.writableBytes())
+                        < 0) throw new EOFException("the segment ends before byte " + (position() + from + bytes));
+            return piece.retain();
+        } finally {
+            piece.release();
+        }
     }
 
     @Override

@@ -63,7 +63,7 @@ final class FetchAnswer {
     private void tellLeader(FetchResponseData response, FetchRound.Read read) {
         if (call.version() < LEADER_FROM) return;
         PartitionKey key = read.target().key();
-        current.find(key.topic(), key.id(), key.partition()).ifPresent(leader -> {
+        current.find(call.listener(), key.topic(), key.id(), key.partition()).ifPresent(leader -> {
             read.data().currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
             if (call.version() >= ENDPOINTS_FROM) leader.addTo(response.nodeEndpoints());
         });

@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.group;
 
+import akkord.protocol.domain.ListenerAddress;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Answers;
@@ -37,12 +38,13 @@ final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequ
     public void handle(Call call, FindCoordinatorRequestData request) {
         boolean several = call.version() >= SEVERAL_FROM;
         Collection<String> keys = several ? new LinkedHashSet<>(request.coordinatorKeys()) : List.of(request.key());
-        Answers.ofEach(keys, key -> find(key, request.keyType())).thenAccept(found -> {
-            FindCoordinatorResponseData response = new FindCoordinatorResponseData();
-            if (several) response.setCoordinators(found);
-            else single(response, found.get(0));
-            call.answer(response);
-        });
+        Answers.ofEach(keys, key -> find(key, request.keyType(), call.listener()))
+                .thenAccept(found -> {
+                    FindCoordinatorResponseData response = new FindCoordinatorResponseData();
+                    if (several) response.setCoordinators(found);
+                    else single(response, found.get(0));
+                    call.answer(response);
+                });
     }
 
     /** Of the versions for one key alone, in which Kafka has a word for that nothing is wrong. */
@@ -56,7 +58,7 @@ final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequ
     }
 
     /** Never fails. */
-    private CompletionStage<Coordinator> find(String key, byte type) {
+    private CompletionStage<Coordinator> find(String key, byte type, String listener) {
         if (type != GROUP && type != TRANSACTION && type != SHARE)
             return refused(
                     key,
@@ -79,19 +81,25 @@ final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequ
                         Errors.COORDINATOR_NOT_AVAILABLE,
                         "the coordinator does not answer: "
                                 + Failures.refusal(failure).message())
-                : at(key, node));
+                : at(key, node, listener));
     }
 
     private static CompletionStage<Coordinator> refused(String key, Errors why, String sentence) {
         return CompletableFuture.completedFuture(nowhere(key, why, sentence));
     }
 
-    private static Coordinator at(String key, NodeImage node) {
+    private static Coordinator at(String key, NodeImage node, String listener) {
+        ListenerAddress at = node.listener(listener).orElse(null);
+        if (at == null)
+            return nowhere(
+                    key,
+                    Errors.COORDINATOR_NOT_AVAILABLE,
+                    "the coordinator's node " + node.id() + " has no listener " + listener);
         return new Coordinator()
                 .setKey(key)
                 .setNodeId(node.id())
-                .setHost(node.host())
-                .setPort(node.kafkaPort())
+                .setHost(at.host())
+                .setPort(at.port())
                 .setErrorMessage("");
     }
 

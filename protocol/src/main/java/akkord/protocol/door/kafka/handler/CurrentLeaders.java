@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.handler;
 
+import akkord.protocol.domain.ListenerAddress;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -17,14 +18,14 @@ public final class CurrentLeaders {
     private final NodeState context;
 
     /** The node that leads, and since which epoch. */
-    public record CurrentLeader(NodeImage node, int epoch) {
+    public record CurrentLeader(NodeImage node, ListenerAddress address, int epoch) {
 
         public void addTo(ProduceResponseData.NodeEndpointCollection endpoints) {
             if (endpoints.find(node.id()) != null) return;
             endpoints.add(new ProduceResponseData.NodeEndpoint()
                     .setNodeId(node.id())
-                    .setHost(node.host())
-                    .setPort(node.kafkaPort())
+                    .setHost(address.host())
+                    .setPort(address.port())
                     .setRack(node.rack()));
         }
 
@@ -32,8 +33,8 @@ public final class CurrentLeaders {
             if (endpoints.find(node.id()) != null) return;
             endpoints.add(new FetchResponseData.NodeEndpoint()
                     .setNodeId(node.id())
-                    .setHost(node.host())
-                    .setPort(node.kafkaPort())
+                    .setHost(address.host())
+                    .setPort(address.port())
                     .setRack(node.rack()));
         }
 
@@ -41,8 +42,8 @@ public final class CurrentLeaders {
             if (endpoints.find(node.id()) != null) return;
             endpoints.add(new ShareAcknowledgeResponseData.NodeEndpoint()
                     .setNodeId(node.id())
-                    .setHost(node.host())
-                    .setPort(node.kafkaPort())
+                    .setHost(address.host())
+                    .setPort(address.port())
                     .setRack(node.rack()));
         }
 
@@ -50,8 +51,8 @@ public final class CurrentLeaders {
             if (endpoints.find(node.id()) != null) return;
             endpoints.add(new ShareFetchResponseData.NodeEndpoint()
                     .setNodeId(node.id())
-                    .setHost(node.host())
-                    .setPort(node.kafkaPort())
+                    .setHost(address.host())
+                    .setPort(address.port())
                     .setRack(node.rack()));
         }
     }
@@ -60,18 +61,18 @@ public final class CurrentLeaders {
         this.context = context;
     }
 
-    /** By name, or by id where the name is empty. */
-    public Optional<CurrentLeader> find(String name, TopicId id, int partition) {
+    /** By name, or by id where the name is empty. Empty too where the leader has no such listener. */
+    public Optional<CurrentLeader> find(String listener, String name, TopicId id, int partition) {
         MetadataImage image = context.metadata().image();
         Optional<TopicImage> topic = name.isEmpty() ? image.topic(id) : image.topic(name);
         return topic.filter(found ->
                         partition >= 0 && partition < found.partitions().size())
                 .map(found -> found.partitions().get(partition))
-                .flatMap(found -> leader(image, found));
+                .flatMap(found -> leader(image, found, listener));
     }
 
-    private static Optional<CurrentLeader> leader(MetadataImage image, PartitionImage partition) {
-        return Optional.ofNullable(image.nodes().get(partition.leader()))
-                .map(node -> new CurrentLeader(node, partition.leaderEpoch()));
+    private static Optional<CurrentLeader> leader(MetadataImage image, PartitionImage partition, String listener) {
+        return Optional.ofNullable(image.nodes().get(partition.leader())).flatMap(node -> node.listener(listener)
+                .map(at -> new CurrentLeader(node, at, partition.leaderEpoch())));
     }
 }

@@ -2,8 +2,10 @@ package akkord.protocol.door.kafka.peer;
 
 import akkord.protocol.door.kafka.connection.Transport;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -19,6 +21,18 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerAddress(String host, int port, Transport transport, Duration connectTimeout, int receiveBufferBytes) {
 
+    /** Its listener of the name that this node's inter-broker listener has; where it has none such, its own inter-broker listener. */
+    public static PeerAddress of(
+            NodeImage node,
+            PeerSecurity security,
+            Transport transport,
+            Duration connectTimeout,
+            int receiveBufferBytes) {
+        return node.listener(security.listener().name())
+                .map(at -> new PeerAddress(at.host(), at.port(), transport, connectTimeout, receiveBufferBytes))
+                .orElseGet(() -> of(node, transport, connectTimeout, receiveBufferBytes));
+    }
+
     public static PeerAddress of(NodeImage node, Transport transport, Duration connectTimeout, int receiveBufferBytes) {
         return new PeerAddress(node.host(), node.kafkaPort(), transport, connectTimeout, receiveBufferBytes);
     }
@@ -29,6 +43,50 @@ public record PeerAddress(String host, int port, Transport transport, Duration c
             PeerRequests requests,
             PeerChannel.Listener listener,
             BiConsumer<@Nullable PeerChannel, @Nullable Throwable> done) {
+        connect(loop, new PeerSecurity(ListenerSecurity.OPEN), requests, listener, done);
+    }
+
+    /** The same, after the handshake and the login that {@code security} takes. */
+    public void connect(
+            EventLoop loop,
+            PeerSecurity security,
+            PeerRequests requests,
+            PeerChannel.Listener listener,
+            BiConsumer<@Nullable PeerChannel, @Nullable Throwable> done) {
+        bootstrap(loop).connect(host, port).addListener((ChannelFutureListener) attempt -> {
+            if (attempt.isSuccess()) enter(attempt.channel(), security, requests, listener, done);
+            else done.accept(null, attempt.cause());
+        });
+    }
+
+    private void enter(
+            Channel channel,
+            PeerSecurity security,
+            PeerRequests requests,
+            PeerChannel.Listener listener,
+            BiConsumer<@Nullable PeerChannel, @Nullable Throwable> done) {
+        ListenerSecurity asked = security.listener();
+        boolean isEncrypted = asked.protocol().isEncrypted();
+        if (isEncrypted) security.encrypt(channel, host, port);
+        PeerChannel open = new PeerChannel(channel, requests, listener, isEncrypted);
+        channel.pipeline().addLast(open);
+        if (asked.secret().isEmpty()) {
+            done.accept(open, null);
+            return;
+        }
+        new PeerLogin(
+                        open,
+                        asked.secret().orElseThrow(),
+                        requests.clientId(),
+                        asked.bounds().requestBytesMax())
+                .begin(channel.eventLoop(), asked.bounds().timeout())
+                .whenComplete((in, failure) -> {
+                    if (failure == null) open.use(requests, listener);
+                    done.accept(failure == null ? open : null, failure);
+                });
+    }
+
+    private Bootstrap bootstrap(EventLoop loop) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(transport.clientChannel())
@@ -38,14 +96,6 @@ public record PeerAddress(String host, int port, Transport transport, Duration c
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .handler(new ChannelInboundHandlerAdapter());
         if (receiveBufferBytes > 0) bootstrap.option(ChannelOption.SO_RCVBUF, receiveBufferBytes);
-        bootstrap.connect(host, port).addListener((ChannelFutureListener) attempt -> {
-            if (!attempt.isSuccess()) {
-                done.accept(null, attempt.cause());
-                return;
-            }
-            PeerChannel open = new PeerChannel(attempt.channel(), requests, listener);
-            attempt.channel().pipeline().addLast(open);
-            done.accept(open, null);
-        });
+        return bootstrap;
     }
 }

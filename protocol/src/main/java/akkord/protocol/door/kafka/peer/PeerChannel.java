@@ -3,11 +3,13 @@ package akkord.protocol.door.kafka.peer;
 import akkord.protocol.door.kafka.connection.ForeignProtocol;
 import akkord.protocol.door.kafka.connection.FrameAllocator;
 import akkord.protocol.door.kafka.connection.FrameReader;
+import akkord.protocol.door.kafka.login.ChannelTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.ByteBuffer;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -23,8 +25,8 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
 
     private final Channel channel;
     private final FrameReader frames;
-    private final PeerRequests requests;
-    private final Listener listener;
+    private PeerRequests requests;
+    private Listener listener;
     private int sentCount;
     private int answeredCount;
     private String closedBecause = "the connection was closed";
@@ -42,13 +44,24 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
         void closed(PeerChannel channel, String why);
     }
 
-    PeerChannel(Channel channel, PeerRequests requests, Listener listener) {
+    PeerChannel(Channel channel, PeerRequests requests, Listener listener, boolean isEncrypted) {
         FrameAllocator allocator = new FrameAllocator();
-        channel.config().setRecvByteBufAllocator(allocator);
+        if (!isEncrypted) channel.config().setRecvByteBufAllocator(allocator);
         this.channel = channel;
         this.frames = new FrameReader(allocator, channel.alloc(), requests.frameBytesMax(), this);
         this.requests = requests;
         this.listener = listener;
+    }
+
+    /** From now on; nothing may be under way. */
+    void use(PeerRequests next, Listener told) {
+        requests = next;
+        listener = told;
+    }
+
+    @Override
+    public int frameBytesMax() {
+        return requests.frameBytesMax();
     }
 
     public void send(ApiMessage request) {
@@ -120,7 +133,10 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ignored, Throwable cause) {
-        close(cause.toString());
+        close(
+                cause.getCause() instanceof SSLException tls
+                        ? "TLS has failed: " + ChannelTls.reason(tls)
+                        : cause.toString());
     }
 
     @Override

@@ -119,9 +119,10 @@ final class ProduceAnswer {
     }
 
     private void tellLeader(TopicProduceResponse of, PartitionProduceResponse slot) {
-        current.find(of.name(), Ids.ours(of.topicId()), slot.index()).ifPresent(leader -> {
-            slot.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
-            leader.addTo(response.nodeEndpoints());
-        });
+        current.find(call.listener(), of.name(), Ids.ours(of.topicId()), slot.index())
+                .ifPresent(leader -> {
+                    slot.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
+                    leader.addTo(response.nodeEndpoints());
+                });
     }
 }

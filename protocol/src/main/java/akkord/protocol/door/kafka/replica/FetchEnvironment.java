@@ -5,6 +5,7 @@ import akkord.protocol.door.kafka.connection.Listener;
 import akkord.protocol.door.kafka.peer.PeerAddress;
 import akkord.protocol.door.kafka.peer.PeerChannel;
 import akkord.protocol.door.kafka.peer.PeerRequests;
+import akkord.protocol.door.kafka.peer.PeerSecurity;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -33,8 +34,11 @@ final class FetchEnvironment {
     private final FollowerThrottle throttle;
     private final int nodeId;
     private final MetadataCache metadata;
+    private final PeerSecurity security;
 
-    FetchEnvironment(ReplicaFetchSettings settings, EventLoop loop, int nodeId, MetadataCache metadata) {
+    FetchEnvironment(
+            ReplicaFetchSettings settings, EventLoop loop, int nodeId, MetadataCache metadata, PeerSecurity security) {
+        this.security = security;
         this.settings = settings;
         this.loop = loop;
         this.throttle = new FollowerThrottle(
@@ -101,9 +105,10 @@ final class FetchEnvironment {
             NodeImage node,
             PeerChannel.Listener listener,
             BiConsumer<@Nullable PeerChannel, @Nullable Throwable> done) {
-        PeerAddress.of(node, settings.transport(), settings.connectTimeout(), settings.receiveBufferBytes())
+        PeerAddress.of(node, security, settings.transport(), settings.connectTimeout(), settings.receiveBufferBytes())
                 .connect(
                         loop,
+                        security,
                         new PeerRequests(
                                 ApiKeys.FETCH, FETCH_VERSION, Listener.FOLLOWERS_CLIENT_ID + nodeId, ANSWER_BYTES_MAX),
                         listener,

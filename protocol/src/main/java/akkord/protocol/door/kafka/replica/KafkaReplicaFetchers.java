@@ -3,11 +3,13 @@ package akkord.protocol.door.kafka.replica;
 import akka.actor.typed.ActorRef;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.kafka.peer.PeerSecurity;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.replica.ReplicaFetchers;
+import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -42,12 +44,18 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
 
     /** @param metadata tells where the leaders' nodes are, and the epoch of this node */
     public KafkaReplicaFetchers(ReplicaFetchSettings settings, int nodeId, MetadataCache metadata) {
+        this(settings, nodeId, metadata, ListenerSecurity.OPEN);
+    }
+
+    /** @param interBroker this node's listener for followers; those of the others are taken to be like it */
+    public KafkaReplicaFetchers(
+            ReplicaFetchSettings settings, int nodeId, MetadataCache metadata, ListenerSecurity interBroker) {
         this.group = new MultiThreadIoEventLoopGroup(
                 1,
                 new DefaultThreadFactory("akkord-replica", true),
                 settings.transport().handlers());
         this.loop = group.next();
-        this.environment = new FetchEnvironment(settings, loop, nodeId, metadata);
+        this.environment = new FetchEnvironment(settings, loop, nodeId, metadata, new PeerSecurity(interBroker));
     }
 
     @Override

@@ -30,7 +30,7 @@ record ConfigValues(ConfigKey key, List<Given> given, boolean readOnly) {
         Given effective = given.get(0);
         DescribeConfigsResourceResult result = new DescribeConfigsResourceResult()
                 .setName(key.name())
-                .setValue(effective.value())
+                .setValue(shown(effective))
                 .setReadOnly(readOnly)
                 .setConfigSource(effective.source().number())
                 .setIsSensitive(key.type() == ConfigType.PASSWORD)
@@ -44,10 +44,14 @@ record ConfigValues(ConfigKey key, List<Given> given, boolean readOnly) {
         return key.effective() ? key.documentation() : key.documentation() + NO_EFFECT_YET;
     }
 
-    private static DescribeConfigsSynonym synonym(Given value) {
+    private @Nullable String shown(Given value) {
+        return key.type() == ConfigType.PASSWORD ? null : value.value();
+    }
+
+    private DescribeConfigsSynonym synonym(Given value) {
         return new DescribeConfigsSynonym()
                 .setName(value.name())
-                .setValue(value.value())
+                .setValue(shown(value))
                 .setSource(value.source().number());
     }
 

@@ -9,6 +9,7 @@ import akkord.protocol.door.kafka.setting.ConfigValues.Given;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,12 @@ public record NodeConfigs(BrokerSettings file, Map<String, String> own, Map<Stri
         return new NodeConfigs(file, dynamic.getOrDefault(node, Map.of()), dynamic.getOrDefault(ALL_NODES, Map.of()));
     }
 
-    /** Every setting of a node. */
+    /** Every setting of a node but its addresses, which {@link NodeIdentity} tells as they have turned out. */
     List<ConfigValues> describeNode() {
-        return BrokerConfigSchema.keys().stream()
+        Stream<ConfigKey> ofListeners =
+                file.prefixedNames().stream().flatMap(name -> BrokerConfigSchema.key(name).stream());
+        return Stream.concat(BrokerConfigSchema.keys().stream(), ofListeners)
+                .filter(key -> !key.name().equals("listeners") && !key.name().equals("advertised.listeners"))
                 .map(key -> new ConfigValues(key, given(key), !key.dynamic()))
                 .toList();
     }

@@ -1,10 +1,13 @@
 package akkord.protocol.door.kafka.setting;
 
 import akkord.protocol.config.ConfigType;
+import akkord.protocol.config.DeclaredListeners;
+import akkord.protocol.domain.ListenerAddress;
 import akkord.protocol.door.kafka.setting.ConfigValues.Given;
 import akkord.protocol.metadata.NodeImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -28,9 +31,13 @@ final class NodeIdentity {
         values.add(value("process.roles", ConfigType.LIST, "broker,controller", "Every node does everything."));
         NodeImage self = context.metadata().image().nodes().get(context.nodeId());
         if (self == null) return values;
-        String host = self.host().contains(":") ? "[" + self.host() + "]" : self.host();
-        String address = "PLAINTEXT://" + host + ":" + self.kafkaPort();
-        values.add(value("listeners", ConfigType.LIST, address, "Where clients reach the node."));
+        String address = new DeclaredListeners(context.settings()::text)
+                .names().stream()
+                        .flatMap(name -> self.listener(name).stream())
+                        .map(ListenerAddress::toString)
+                        .collect(Collectors.joining(","));
+        String bound = Objects.requireNonNullElse(context.settings().text("listeners"), address);
+        values.add(value("listeners", ConfigType.LIST, bound, "Where the node listens."));
         values.add(value("advertised.listeners", ConfigType.LIST, address, "Where clients reach the node."));
         return values;
     }

@@ -60,7 +60,7 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
                 .acknowledge(session.member(), batches(request), AckRules.of(call.version(), request.isRenewAck()))
                 .thenAccept(outcomes -> {
                     if (ends) door.endings().end(session);
-                    call.answer(response(outcomes)
+                    call.answer(response(call, outcomes)
                             .setAcquisitionLockTimeoutMs(
                                     door.groups().settings(request.groupId()).lockMillis()));
                 })
@@ -83,14 +83,14 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
         return batches;
     }
 
-    private ShareAcknowledgeResponseData response(Map<PartitionKey, ShareAcknowledging.Outcome> outcomes) {
+    private ShareAcknowledgeResponseData response(Call call, Map<PartitionKey, ShareAcknowledging.Outcome> outcomes) {
         ShareAcknowledgeResponseData response = new ShareAcknowledgeResponseData();
         outcomes.forEach((key, outcome) -> {
             PartitionData data = new PartitionData()
                     .setPartitionIndex(key.partition())
                     .setErrorCode(outcome.error().code())
                     .setErrorMessage(outcome.message());
-            if (outcome.error() == Errors.NOT_LEADER_OR_FOLLOWER) tellLeader(response, key, data);
+            if (outcome.error() == Errors.NOT_LEADER_OR_FOLLOWER) tellLeader(call, response, key, data);
             topic(response, key).partitions().add(data);
         });
         return response;
@@ -105,10 +105,12 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
     }
 
     /** Where the member should go instead (KIP-951). */
-    private void tellLeader(ShareAcknowledgeResponseData response, PartitionKey key, PartitionData data) {
-        door.current().find(key.topic(), key.id(), key.partition()).ifPresent(leader -> {
-            data.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
-            leader.addTo(response.nodeEndpoints());
-        });
+    private void tellLeader(Call call, ShareAcknowledgeResponseData response, PartitionKey key, PartitionData data) {
+        door.current()
+                .find(call.listener(), key.topic(), key.id(), key.partition())
+                .ifPresent(leader -> {
+                    data.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
+                    leader.addTo(response.nodeEndpoints());
+                });
     }
 }

@@ -69,7 +69,7 @@ final class ShareFetchAnswer {
 
     /** Where the member should go instead (KIP-951). */
     private void tellLeader(PartitionKey key, PartitionData data) {
-        current.find(key.topic(), key.id(), key.partition()).ifPresent(leader -> {
+        current.find(call.listener(), key.topic(), key.id(), key.partition()).ifPresent(leader -> {
             data.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
             leader.addTo(response.nodeEndpoints());
         });

@@ -1,11 +1,13 @@
 package akkord.protocol.door.kafka.topic;
 
+import akkord.protocol.domain.ListenerAddress;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Failures;
 import akkord.protocol.door.kafka.handler.Operations;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class MetadataHandler implements RequestHandler<MetadataRequestData> {
 
     private static final int EMPTY_MEANS_ALL_UNTIL = 0;
+    private static final int LISTENER_NOT_FOUND_FROM = 6;
     private static final int BY_ID_FROM = 12;
 
     private final TopicContext context;
@@ -105,16 +108,30 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
         // A client that is sent to a frozen node waits there for nothing; that this one answers, it sees.
         for (NodeImage node : new TreeMap<>(image.nodes()).values())
             if (node.status().serves() || node.id() == context.nodeId())
-                response.brokers().add(broker(node));
+                node.listener(call.listener())
+                        .ifPresentOrElse(
+                                at -> response.brokers().add(broker(node, at)),
+                                () -> withoutLeader(call, node, topics));
         topics.forEach(topic -> response.topics().add(topic));
         call.answer(response);
     }
 
-    private static MetadataResponseBroker broker(NodeImage node) {
+    /** What a node leads that lacks the client's listener has no leader for that client. */
+    private static void withoutLeader(Call call, NodeImage node, List<MetadataResponseTopic> topics) {
+        Errors why =
+                call.version() >= LISTENER_NOT_FOUND_FROM ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE;
+        topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.leaderId() == node.id())
+                .forEach(partition ->
+                        partition.setLeaderId(PartitionImage.NO_LEADER).setErrorCode(why.code()));
+    }
+
+    private static MetadataResponseBroker broker(NodeImage node, ListenerAddress at) {
         return new MetadataResponseBroker()
                 .setNodeId(node.id())
-                .setHost(node.host())
-                .setPort(node.kafkaPort())
+                .setHost(at.host())
+                .setPort(at.port())
                 .setRack(node.rack());
     }
 }

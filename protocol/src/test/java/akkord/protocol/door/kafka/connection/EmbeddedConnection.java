@@ -1,11 +1,14 @@
 package akkord.protocol.door.kafka.connection;
 
+import akkord.protocol.door.kafka.login.Login;
+import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +57,9 @@ public final class EmbeddedConnection implements AutoCloseable {
                 REQUEST_BYTES_MAX, 1000, UNDER_WAY_MAX, REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, 8192, NEVER, NEVER);
         Services services = new Services(kinds, Runnable::run, new NoPage(), new TransferCounters());
         channel.config().setWriteBufferWaterMark(UNSENT);
-        connection = new Connection(settings, services, memory, channel, new FrameAllocator());
+        Login login =
+                new Login(ListenerSecurity.OPEN, InetAddress.getLoopbackAddress(), channel.eventLoop(), caller -> {});
+        connection = new Connection(settings, services, memory, channel, new FrameAllocator(), login);
         channel.pipeline().addLast(connection);
     }
 

@@ -1,0 +1,155 @@
+package akkord.protocol.door.kafka.connection;
+
+import akkord.protocol.door.kafka.connection.Call.Outcome;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The calls under way on one connection. Their answers leave in the order of the requests, as far as the client takes them. Event loop only. */
+final class CallQueue {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CallQueue.class);
+
+    private final ConnectionSettings settings;
+    private final Channel channel;
+    private final Liveness liveness;
+    private final Runnable scheduleDrain;
+    private final Consumer<String> endConnection;
+    private final ResponseEncoder encoder;
+    private final UnsentAnswers unsentOfAll;
+    /** Of answers, without regions. */
+    private final UnsentAnswers.Share unsent;
+
+    private final ArrayDeque<Call> underWay = new ArrayDeque<>();
+    private long requestBytesUnderWay;
+    private long requestElementsUnderWay;
+    private long regionBytesUnsent;
+
+    /** An answer is ready, but the client has not taken enough of the earlier ones. */
+    private boolean stalled;
+
+    /** @param scheduleDrain has {@link #sendReady} called soon */
+    CallQueue(
+            ConnectionSettings settings,
+            TransferCounters counters,
+            UnsentAnswers unsentOfAll,
+            Channel channel,
+            Liveness liveness,
+            Runnable scheduleDrain,
+            Consumer<String> endConnection) {
+        this.settings = settings;
+        this.channel = channel;
+        this.liveness = liveness;
+        this.scheduleDrain = scheduleDrain;
+        this.endConnection = endConnection;
+        this.unsentOfAll = unsentOfAll;
+        this.unsent = unsentOfAll.share();
+        this.encoder = new ResponseEncoder(settings.regionBytesMin(), counters, this::regionSent, this::answerSent);
+    }
+
+    boolean isWithinBounds() {
+        return underWay.size() < settings.requestsUnderWayMax()
+                && requestBytesUnderWay < settings.requestBytesUnderWayMax()
+                && requestElementsUnderWay < settings.requestElementsMax()
+                && maySend();
+    }
+
+    /** Answers beyond these bounds wait as messages, which hold no copies and no memory of the network. */
+    private boolean maySend() {
+        return channel.isWritable() && regionBytesUnsent < settings.regionBytesUnsentMax() && unsent.hasRoom();
+    }
+
+    void add(Call call) {
+        underWay.add(call);
+        requestBytesUnderWay += call.frameBytes();
+        requestElementsUnderWay += call.elements();
+    }
+
+    boolean isEmpty() {
+        return underWay.isEmpty();
+    }
+
+    void hurryAll() {
+        List.copyOf(underWay).forEach(Call::hurry);
+    }
+
+    void hurryBefore(Call later) {
+        if (underWay.peek() == later) return; // as nearly always
+        List.copyOf(underWay).stream().takeWhile(call -> call != later).forEach(Call::hurry);
+    }
+
+    void sendReady() {
+        stalled = false;
+        countUnsent();
+        while (writeReady()) {
+            liveness.active();
+            channel.flush();
+            countUnsent();
+        }
+        stalled = isHeadReady();
+    }
+
+    private boolean isHeadReady() {
+        Call head = underWay.peek();
+        return head != null && head.outcome() != null;
+    }
+
+    private boolean writeReady() {
+        boolean written = false;
+        // When all together have too much, what was written is counted before the next one.
+        while (isHeadReady() && maySend() && !(written && unsentOfAll.isFull())) {
+            Call head = underWay.remove();
+            requestBytesUnderWay -= head.frameBytes();
+            requestElementsUnderWay -= head.elements();
+            written |= conclude(head);
+        }
+        return written;
+    }
+
+    private boolean conclude(Call call) {
+        Outcome outcome = call.outcome();
+        call.releaseBytes();
+        if (outcome instanceof Outcome.HangUp hangUp) {
+            endConnection.accept(hangUp.why());
+            abandonUnderWay();
+        }
+        if (!(outcome instanceof Outcome.Answer answer)) return false;
+        try {
+            regionBytesUnsent += encoder.write(channel, call, answer, !unsentOfAll.isFull());
+            return true;
+        } catch (IOException | RuntimeException | OutOfMemoryError fault) {
+            call.freeAnswer();
+            LOG.error("the answer to a {} request could not be written", call.key().name, fault);
+            endConnection.accept("the answer to its " + call.key().name + " request could not be written");
+            abandonUnderWay();
+            return false;
+        }
+    }
+
+    private void regionSent(long bytes) {
+        regionBytesUnsent -= bytes;
+        liveness.active();
+        if (stalled || !unsent.isEmpty() || !channel.config().isAutoRead()) scheduleDrain.run();
+    }
+
+    /** The last bytes of an answer are with the system, or lost; the channel counts them off right after this. */
+    private void answerSent() {
+        if (!unsent.isEmpty()) scheduleDrain.run();
+    }
+
+    void countUnsent() {
+        ChannelOutboundBuffer written = channel.unsafe().outboundBuffer();
+        unsent.count(written == null ? 0 : written.totalPendingWriteBytes());
+    }
+
+    void abandonUnderWay() {
+        List<Call> abandoned = List.copyOf(underWay);
+        underWay.clear();
+        abandoned.forEach(Call::abandon);
+    }
+}

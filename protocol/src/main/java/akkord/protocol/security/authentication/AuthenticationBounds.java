@@ -1,0 +1,23 @@
+package akkord.protocol.security.authentication;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+
+/** What those may cost who have not shown who they are; each is explained at {@code akkord.authentication} in reference.conf. */
+public record AuthenticationBounds(
+        Duration timeout, int connectionsMax, int requestBytesMax, int waitingMax, Duration jwksTimeout) {
+
+    /** For a listener that asks nobody. */
+    public static final AuthenticationBounds UNUSED = new AuthenticationBounds(Duration.ZERO, 0, 0, 0, Duration.ZERO);
+
+    /** @param config the whole configuration of the node */
+    public static AuthenticationBounds of(Config config) {
+        Config own = config.getConfig("akkord.authentication");
+        return new AuthenticationBounds(
+                own.getDuration("timeout"),
+                own.getInt("connections-max"),
+                own.getBytes("request-bytes-max").intValue(),
+                own.getInt("waiting-max"),
+                own.getDuration("jwks-timeout"));
+    }
+}

@@ -1,0 +1,40 @@
+package akkord.protocol.security.authentication;
+
+/** Somebody has not shown who they are. The message may be told to them; neither it nor {@link #reason} holds a secret. */
+public final class AuthenticationException extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+    private static final int QUOTED_CHARS_MAX = 100;
+
+    private final String reason;
+
+    public AuthenticationException(String message) {
+        this(message, message);
+    }
+
+    private AuthenticationException(String message, String reason) {
+        super(message, null, false, false);
+        this.reason = reason;
+    }
+
+    /** The client is not told whether there is such a user. */
+    public static AuthenticationException wrongPassword(String user, boolean isKnown) {
+        return new AuthenticationException(
+                "invalid user name or password",
+                isKnown
+                        ? "the password of user " + quoted(user) + " is wrong"
+                        : "there is no user " + quoted(user) + " with such credentials");
+    }
+
+    /** For the log; it may say more than the client is told. */
+    public String reason() {
+        return reason;
+    }
+
+    /** What a stranger has sent, fit for one line of the log. */
+    public static String quoted(String text) {
+        return '"'
+                + text.substring(0, Math.min(text.length(), QUOTED_CHARS_MAX)).replaceAll("[\\p{C}\\v]", "?")
+                + '"';
+    }
+}

@@ -1,0 +1,128 @@
+package akkord.protocol.security.authentication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.config.ListenerConfig;
+import akkord.protocol.security.ScramMechanism;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jwk.HttpsJwks;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.consumer.ErrorCodes;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumer;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
+import org.jose4j.keys.resolvers.HttpsJwksVerificationKeyResolver;
+
+/** Signed JSON web tokens (RFC 7519), checked by Kafka's settings {@code sasl.oauthbearer.*}. Any thread. */
+public final class BearerTokens {
+
+    private static final String KEYS = "sasl.oauthbearer.jwks.endpoint.url";
+
+    /** A token comes with every call of gRPC; its signature is checked so often. */
+    private static final long CONFIRMED_MILLIS = 60_000;
+
+    private static final int CONFIRMED_MAX = 10_000;
+
+    /** The library's own sentences quote the token. */
+    private static final Map<Integer, String> SENTENCES = Map.of(
+            ErrorCodes.EXPIRED, "the token has expired",
+            ErrorCodes.EXPIRATION_MISSING, "the token does not say when it expires",
+            ErrorCodes.NOT_YET_VALID, "the token is not valid yet",
+            ErrorCodes.ISSUER_INVALID, "the token is of another issuer than sasl.oauthbearer.expected.issuer",
+            ErrorCodes.ISSUER_MISSING, "the token names no issuer",
+            ErrorCodes.AUDIENCE_INVALID, "the token is for another audience than sasl.oauthbearer.expected.audience",
+            ErrorCodes.AUDIENCE_MISSING, "the token names no audience");
+
+    private final JwtConsumer rules;
+    private final String userClaim;
+    private final int skewSeconds;
+    private final CheckingThread thread;
+    private final Map<String, Confirmed> confirmed = new ConcurrentHashMap<>();
+
+    private record Confirmed(Identity identity, long untilMillis) {}
+
+    /**
+     * @param authorities of which one has signed the certificate of the server that has the keys
+     * @throws IllegalArgumentException the settings do not say where the keys are
+     */
+    public BearerTokens(
+            ListenerConfig settings, AuthenticationBounds bounds, Supplier<List<X509Certificate>> authorities) {
+        userClaim = settings.required("sasl.oauthbearer.sub.claim.name");
+        skewSeconds = (int) settings.number("sasl.oauthbearer.clock.skew.seconds");
+        thread = new CheckingThread("akkord-tokens", bounds.waitingMax());
+        JwtConsumerBuilder builder = new JwtConsumerBuilder()
+                .setJwsAlgorithmConstraints(AlgorithmConstraints.DISALLOW_NONE)
+                .setVerificationKeyResolver(new HttpsJwksVerificationKeyResolver(keys(settings, bounds, authorities)))
+                .setRequireExpirationTime()
+                .setAllowedClockSkewInSeconds(skewSeconds);
+        String issuer = settings.text("sasl.oauthbearer.expected.issuer");
+        if (issuer != null) builder.setExpectedIssuer(issuer);
+        List<String> audience = settings.list("sasl.oauthbearer.expected.audience");
+        if (!audience.isEmpty()) builder.setExpectedAudience(audience.toArray(String[]::new));
+        rules = builder.build();
+    }
+
+    private static HttpsJwks keys(
+            ListenerConfig settings, AuthenticationBounds bounds, Supplier<List<X509Certificate>> authorities) {
+        String address = settings.text(KEYS);
+        if (address == null || !address.matches("(https?://|file:/)\\S+"))
+            throw new IllegalArgumentException(
+                    "OAUTHBEARER takes signed tokens only: set " + KEYS + " to an https: or file: address");
+        if (address.startsWith("file:") && !Files.isReadable(Path.of(URI.create(address))))
+            throw new IllegalArgumentException(KEYS + ": cannot read " + address);
+        Duration backoff = Duration.ofMillis(settings.number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms"));
+        HttpsJwks keys = new HttpsJwks(address);
+        keys.setSimpleHttpGet(new SigningKeys(bounds.jwksTimeout(), backoff, authorities));
+        keys.setDefaultCacheDuration(
+                TimeUnit.MILLISECONDS.toSeconds(settings.number("sasl.oauthbearer.jwks.endpoint.refresh.ms")));
+        keys.setRefreshReprieveThreshold(backoff.toMillis());
+        keys.setRetainCacheOnErrorDuration(Math.max(1, backoff.toSeconds()));
+        return keys;
+    }
+
+    CompletionStage<Identity> check(String token) {
+        String digest = HexFormat.of().formatHex(ScramMechanism.SCRAM_SHA_256.hash(token.getBytes(UTF_8)));
+        Confirmed known = confirmed.get(digest);
+        long now = System.currentTimeMillis();
+        if (known != null && now < known.untilMillis()) return CompletableFuture.completedFuture(known.identity());
+        return thread.check(() -> {
+            Identity identity = verified(token);
+            if (confirmed.size() >= CONFIRMED_MAX) confirmed.clear();
+            confirmed.put(
+                    digest, new Confirmed(identity, Math.min(identity.expiresAtMillis(), now + CONFIRMED_MILLIS)));
+            return identity;
+        });
+    }
+
+    private Identity verified(String token) {
+        try {
+            JwtClaims claims = rules.processToClaims(token);
+            if (!(claims.getClaimValue(userClaim) instanceof String user) || user.isBlank())
+                throw new AuthenticationException("the token names no user in its claim " + userClaim);
+            return new Identity(
+                    user, TimeUnit.SECONDS.toMillis(claims.getExpirationTime().getValue() + skewSeconds));
+        } catch (MalformedClaimException malformed) {
+            throw new AuthenticationException("the token is ill-formed");
+        } catch (InvalidJwtException invalid) {
+            throw new AuthenticationException(invalid.getErrorDetails().stream()
+                    .flatMap(error -> Stream.ofNullable(SENTENCES.get(error.getErrorCode())))
+                    .findFirst()
+                    .orElse("the token is not signed by a key that this node has from " + KEYS));
+        }
+    }
+}

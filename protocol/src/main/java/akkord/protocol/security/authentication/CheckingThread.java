@@ -1,0 +1,43 @@
+package akkord.protocol.security.authentication;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** One thread for checks that take time, so that a crowd of them costs one core at most and no event loop. It ends when it is idle. */
+public final class CheckingThread implements Executor {
+
+    private static final long IDLE_SECONDS = 30;
+
+    private final Executor thread;
+
+    public CheckingThread(String name, int waitingMax) {
+        thread = new ThreadPoolExecutor(
+                0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(Math.max(1, waitingMax)), task -> {
+                    Thread made = new Thread(task, name);
+                    made.setDaemon(true);
+                    return made;
+                });
+    }
+
+    /** @throws RejectedExecutionException too many wait */
+    @Override
+    public void execute(Runnable task) {
+        thread.execute(task);
+    }
+
+    /** Fails with {@link RejectedExecutionException} when too many wait, which says nothing about the credentials. */
+    CompletionStage<Identity> check(Supplier<Identity> check) {
+        try {
+            return CompletableFuture.supplyAsync(check, thread);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(
+                    new RejectedExecutionException("too many logins wait to be checked: try again", full));
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package akkord.protocol.security.authentication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.security.ScramMechanism;
+import java.security.MessageDigest;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What all nodes of a cluster know and nobody else. It is never sent; each use derives something of its own from it, by HMAC-SHA-256. */
+public final class ClusterSecret {
+
+    /** Whoever can reach the cluster port can try guesses at home. */
+    public static final int CHARS_MIN = 32;
+
+    /** Twice what the clocks of nodes may differ by default. */
+    private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);
+
+    private static final Pattern TOKEN = Pattern.compile("(\\d{1,15})\\.(\\p{XDigit}+)");
+
+    private final List<String> secrets;
+    private final Clock clock;
+
+    private ClusterSecret(List<String> secrets, Clock clock) {
+        this.secrets = secrets;
+        this.clock = clock;
+    }
+
+    /**
+     * @param text a secret a line: the first is used and all are accepted, so that nodes can move to a new one in turn
+     * @throws IllegalArgumentException one is too short
+     */
+    public static ClusterSecret of(String text, Clock clock) {
+        List<String> secrets =
+                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+        if (secrets.isEmpty() || secrets.stream().anyMatch(secret -> secret.length() < CHARS_MIN))
+            throw new IllegalArgumentException("the cluster's secret must have at least " + CHARS_MIN
+                    + " characters that nobody can guess: make one with `openssl rand -hex 32`");
+        return new ClusterSecret(secrets, clock);
+    }
+
+    /** 32 bytes of each secret, for the keys of the cluster port. */
+    public List<byte[]> seeds() {
+        return secrets.stream()
+                .map(secret -> derived(secret, "key of the cluster port"))
+                .toList();
+    }
+
+    /** That a node has said {@code statement}. */
+    public String proof(String statement) {
+        return proof(secrets.get(0), statement);
+    }
+
+    public boolean isProof(String proof, String statement) {
+        return secrets.stream()
+                .anyMatch(secret ->
+                        MessageDigest.isEqual(proof(secret, statement).getBytes(UTF_8), proof.getBytes(UTF_8)));
+    }
+
+    /** For the header of one call. Whoever reads it on its way can use it for some minutes. */
+    public String token() {
+        long now = clock.millis();
+        return now + "." + proof("token " + now);
+    }
+
+    public boolean accepts(String token) {
+        Matcher parts = TOKEN.matcher(token);
+        return parts.matches()
+                && Math.abs(clock.millis() - Long.parseLong(parts.group(1))) <= TOKEN_LIFE.toMillis()
+                && isProof(parts.group(2), "token " + parts.group(1));
+    }
+
+    private static String proof(String secret, String statement) {
+        return HexFormat.of().formatHex(derived(secret, "proof of " + statement));
+    }
+
+    private static byte[] derived(String secret, String purpose) {
+        return ScramMechanism.SCRAM_SHA_256.hmac(secret.getBytes(UTF_8), purpose);
+    }
+}

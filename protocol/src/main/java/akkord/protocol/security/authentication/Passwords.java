@@ -1,0 +1,79 @@
+package akkord.protocol.security.authentication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.security.ScramCredential;
+import akkord.protocol.security.ScramMechanism;
+import akkord.protocol.security.SecurityImage;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The passwords of the controller's users, and of those that a listener's settings name. Any thread. */
+public final class Passwords {
+
+    private static final int SALT_BYTES = 24;
+
+    /** Of this process: what is remembered of passwords is of no use elsewhere. */
+    private final byte[] key = Nonces.next().getBytes(UTF_8);
+
+    private final Supplier<SecurityImage> users;
+    private final Map<String, String> configured = new HashMap<>();
+    private final CheckingThread thread;
+
+    /** The digest of the password that was right for a credential: who comes again does not wait behind those who guess. */
+    private final Map<ScramCredential, String> confirmed = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** @param configured passwords by user */
+    public Passwords(Supplier<SecurityImage> users, Map<String, String> configured, int waitingMax) {
+        this.users = users;
+        this.thread = new CheckingThread("akkord-passwords", waitingMax);
+        configured.forEach((user, password) -> this.configured.put(user, digest(password)));
+    }
+
+    CompletionStage<Identity> check(String user, String password) {
+        SecurityImage now = users.get();
+        List<ScramCredential> kept = Stream.of(ScramMechanism.values())
+                .flatMap(mechanism -> now.credential(user, mechanism).stream())
+                .toList();
+        boolean isKnown = !kept.isEmpty() || configured.containsKey(user);
+        if (password.isEmpty())
+            return CompletableFuture.failedFuture(AuthenticationException.wrongPassword(user, isKnown));
+        String digest = digest(password);
+        if (digest.equals(configured.get(user))
+                || kept.stream().map(confirmed::get).anyMatch(digest::equals))
+            return CompletableFuture.completedFuture(Identity.of(user));
+        return thread.check(() -> {
+            for (ScramMechanism mechanism : ScramMechanism.values()) {
+                ScramCredential credential = credential(user, mechanism).orElseGet(() -> decoy(user, mechanism));
+                if (!credential.matches(password)) continue;
+                confirmed.put(credential, digest);
+                return Identity.of(user);
+            }
+            throw AuthenticationException.wrongPassword(user, isKnown);
+        });
+    }
+
+    public Optional<ScramCredential> credential(String user, ScramMechanism mechanism) {
+        return users.get().credential(user, mechanism);
+    }
+
+    /** For a user who has none: no password fits it, and finding that out takes the same steps. */
+    public ScramCredential decoy(String user, ScramMechanism mechanism) {
+        byte[] salt = Arrays.copyOf(mechanism.hmac(key, "salt of " + user), SALT_BYTES);
+        return ScramCredential.ofSaltedPassword(mechanism, ScramMechanism.ITERATIONS_MIN, salt, key);
+    }
+
+    private String digest(String password) {
+        return HexFormat.of().formatHex(ScramMechanism.SCRAM_SHA_256.hmac(key, "password " + password));
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Who somebody is: by password, bearer token, certificate or the cluster's secret. The same checks serve every door, and know none.
+ * Kafka's classes read two of Kafka's settings here: JAAS entries and the rules for certificates' names.
+ */
+@NullMarked
+package akkord.protocol.security.authentication;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,59 @@
+package akkord.protocol.security.listener;
+
+import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.DeclaredListeners;
+import akkord.protocol.config.ListenerConfig;
+import akkord.protocol.security.SecurityImage;
+import akkord.protocol.security.authentication.AuthenticationBounds;
+import akkord.protocol.security.authentication.ClusterSecret;
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What the ports of a node ask of connections.
+ *
+ * @param kafka the listeners of Kafka's protocol, the inter-broker listener first
+ */
+public record NodeSecurity(List<ListenerSecurity> kafka, ListenerSecurity grpc) {
+
+    public static final NodeSecurity OPEN = new NodeSecurity(List.of(ListenerSecurity.OPEN), ListenerSecurity.OPEN);
+
+    /**
+     * Reads every key store.
+     *
+     * @param config the whole configuration of the node
+     * @param users as they are at the moment
+     * @throws IllegalArgumentException with a sentence: the settings cannot be used
+     */
+    public static NodeSecurity of(
+            BrokerSettings broker, Config config, Optional<ClusterSecret> secret, Supplier<SecurityImage> users) {
+        String engine = config.getString("akkord.tls.engine");
+        if (!List.of("auto", "jdk").contains(engine))
+            throw new IllegalArgumentException("akkord.tls.engine is \"" + engine + "\"; it may be auto or jdk");
+        SecurityReader reader =
+                new SecurityReader(AuthenticationBounds.of(config), engine.equals("auto"), secret, users);
+        DeclaredListeners declared = new DeclaredListeners(broker::text);
+        String grpc = DeclaredListeners.GRPC;
+        return new NodeSecurity(
+                declared.names().stream()
+                        .map(name -> reader.read(name, declared.protocol(name), ListenerConfig.of(broker, name)))
+                        .toList(),
+                reader.read(grpc, declared.protocol(grpc), ListenerConfig.of(broker, grpc, declared.interBroker())));
+    }
+
+    public ListenerSecurity interBroker() {
+        return kafka.get(0);
+    }
+
+    /** Present where nodes have to show that they are nodes. */
+    public Optional<ClusterSecret> secret() {
+        return grpc.secret();
+    }
+
+    public List<ListenerSecurity> all() {
+        return Stream.concat(kafka.stream(), Stream.of(grpc)).toList();
+    }
+}

@@ -1,0 +1,104 @@
+package akkord.protocol.security.listener;
+
+import akkord.protocol.config.ListenerConfig;
+import akkord.protocol.config.SecurityProtocol;
+import akkord.protocol.security.SecurityImage;
+import akkord.protocol.security.authentication.AuthenticationBounds;
+import akkord.protocol.security.authentication.Authenticator;
+import akkord.protocol.security.authentication.BearerTokens;
+import akkord.protocol.security.authentication.CertificateNames;
+import akkord.protocol.security.authentication.ClusterSecret;
+import akkord.protocol.security.authentication.JaasUsers;
+import akkord.protocol.security.authentication.Mechanism;
+import akkord.protocol.security.authentication.Passwords;
+import akkord.protocol.security.tls.TlsContexts;
+import akkord.protocol.security.tls.TlsSettings;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns the settings of a listener into its keys and checks. Of what a listener does not use, nothing is loaded. */
+record SecurityReader(
+        AuthenticationBounds bounds, boolean nativeTls, Optional<ClusterSecret> secret, Supplier<SecurityImage> users) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SecurityReader.class);
+
+    /** @throws IllegalArgumentException with a sentence that names the listener */
+    ListenerSecurity read(String name, SecurityProtocol protocol, ListenerConfig settings) {
+        try {
+            Optional<TlsContexts> tls =
+                    protocol.isEncrypted() ? Optional.of(tls(name, protocol, settings)) : Optional.empty();
+            List<Mechanism> mechanisms = protocol.hasSasl() ? mechanisms(name, settings) : List.of();
+            Authenticator authenticator = new Authenticator(
+                    mechanisms,
+                    passwords(name, mechanisms, settings),
+                    mechanisms.contains(Mechanism.OAUTHBEARER) ? tokens(settings) : null,
+                    tls.isPresent() ? new CertificateNames(settings.required("ssl.principal.mapping.rules")) : null);
+            return new ListenerSecurity(name, protocol, tls, nativeTls, authenticator, secret, settings, bounds);
+        } catch (IllegalArgumentException unusable) {
+            throw new IllegalArgumentException("listener " + name + ": " + unusable.getMessage(), unusable);
+        }
+    }
+
+    private static TlsContexts tls(String name, SecurityProtocol protocol, ListenerConfig settings) {
+        // KIP-684: beside SASL, certificates are asked for only where the listener itself says so.
+        TlsContexts tls = TlsContexts.of(TlsSettings.of(
+                key -> protocol.hasSasl() && key.equals("ssl.client.auth") ? settings.own(key) : settings.text(key)));
+        if (tls.current().certificates().isEmpty())
+            throw new IllegalArgumentException(
+                    protocol
+                            + " needs a private key with its certificate: set ssl.keystore.location, and ssl.keystore.password if it has one");
+        for (X509Certificate certificate : tls.current().certificates())
+            if (!TlsContexts.isValid(certificate, Instant.now()))
+                LOG.warn(
+                        "listener {}: {} is not valid now, and clients will refuse it",
+                        name,
+                        TlsContexts.describe(certificate));
+        return tls;
+    }
+
+    private static List<Mechanism> mechanisms(String name, ListenerConfig settings) {
+        List<Mechanism> enabled = new ArrayList<>();
+        for (String word : settings.list("sasl.enabled.mechanisms"))
+            Mechanism.ofSaslName(word.toUpperCase(Locale.ROOT))
+                    .ifPresentOrElse(
+                            enabled::add,
+                            () -> LOG.warn("listener {}: Akkord has no mechanism {}, and leaves it out", name, word));
+        if (enabled.isEmpty())
+            throw new IllegalArgumentException(
+                    "sasl.enabled.mechanisms must name PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+        for (Mechanism mechanism : enabled) {
+            String handler = settings.ofMechanism(mechanism.saslName()).text("sasl.server.callback.handler.class");
+            if (handler != null && !handler.startsWith("org.apache.kafka.common.security."))
+                throw new IllegalArgumentException("plug-ins such as " + handler
+                        + " are not loaded: leave sasl.server.callback.handler.class out");
+        }
+        return List.copyOf(enabled);
+    }
+
+    private @Nullable Passwords passwords(String name, List<Mechanism> mechanisms, ListenerConfig settings) {
+        if (mechanisms.stream().allMatch(Mechanism.OAUTHBEARER::equals)) return null;
+        Map<String, String> configured = mechanisms.contains(Mechanism.PLAIN)
+                ? JaasUsers.of(name, settings.ofMechanism("PLAIN").text("sasl.jaas.config"))
+                : Map.of();
+        return new Passwords(users, configured, bounds.waitingMax());
+    }
+
+    /** The issuer's server may have its certificate from a public authority, or from one of the listener's trust store. */
+    private BearerTokens tokens(ListenerConfig settings) {
+        List<TlsSettings> stores = List.of(
+                TlsSettings.of(key -> null),
+                TlsSettings.of(key -> key.startsWith("ssl.truststore.") ? settings.text(key) : null));
+        return new BearerTokens(settings.ofMechanism("OAUTHBEARER"), bounds, () -> stores.stream()
+                .flatMap(store -> TlsContexts.of(store).current().authorities().stream())
+                .toList());
+    }
+}

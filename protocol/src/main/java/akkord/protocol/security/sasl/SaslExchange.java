@@ -1,0 +1,37 @@
+package akkord.protocol.security.sasl;
+
+import akkord.protocol.security.ScramMechanism;
+import akkord.protocol.security.authentication.Authenticator;
+import akkord.protocol.security.authentication.Identity;
+import akkord.protocol.security.authentication.Mechanism;
+import akkord.protocol.security.authentication.Nonces;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** One login, from the client's first message to its last. One message at a time. */
+public interface SaslExchange {
+
+    /**
+     * What the client is answered.
+     *
+     * @param identity null while more is to come
+     */
+    record Reply(String text, @Nullable Identity identity) {}
+
+    /** Throws, or fails with, {@link AuthenticationException}. Never blocks. */
+    CompletionStage<Reply> next(String message);
+
+    /** @param mechanism one of the authenticator's */
+    static SaslExchange of(Mechanism mechanism, Authenticator authenticator) {
+        return switch (mechanism) {
+            case PLAIN -> new PlainExchange(authenticator);
+            case OAUTHBEARER -> new BearerExchange(authenticator);
+            case SCRAM_SHA_256, SCRAM_SHA_512 ->
+                new ScramExchange(
+                        ScramMechanism.ofSaslName(mechanism.saslName()).orElseThrow(),
+                        Objects.requireNonNull(authenticator.passwords()),
+                        Nonces.next());
+        };
+    }
+}

@@ -1,0 +1,133 @@
+package akkord.sharding.node;
+
+import akka.Done;
+import akka.actor.BootstrapSetup;
+import akka.actor.Cancellable;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.DeclaredListeners;
+import akkord.protocol.config.SecurityProtocol;
+import akkord.protocol.door.kafka.connection.ListenerPort;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.security.authentication.ClusterSecret;
+import akkord.protocol.security.authentication.Nonces;
+import akkord.protocol.security.listener.CertificateRenewal;
+import akkord.protocol.security.listener.NodeSecurity;
+import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.settings.SettingsException;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the ports of a starting node ask of connections: settled before any of them is open. */
+final class PortSecurity {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PortSecurity.class);
+    private static final String SECRET = "akkord.cluster.secret";
+    private static final String SECRET_FILE = "akkord.cluster.secret-file";
+
+    private PortSecurity() {}
+
+    /**
+     * @param isAlone whether the node knows of no other one
+     * @throws SettingsException a store or a setting cannot be used, or the cluster's secret is missing
+     */
+    static NodeSecurity read(
+            BrokerSettings broker, Config effective, boolean isAlone, MetadataCache metadata, Clock clock) {
+        try {
+            Optional<ClusterSecret> secret = givenSecret(effective)
+                    .or(() -> drawnSecret(broker, isAlone))
+                    .map(text -> ClusterSecret.of(text, clock));
+            return NodeSecurity.of(
+                    broker, effective, secret, () -> metadata.image().security());
+        } catch (IllegalArgumentException unusable) {
+            throw new SettingsException(String.valueOf(unusable.getMessage()), unusable);
+        }
+    }
+
+    private static Optional<String> givenSecret(Config effective) {
+        String text = effective.getString(SECRET);
+        String file = effective.getString(SECRET_FILE).strip();
+        if (file.isEmpty()) return text.isEmpty() ? Optional.empty() : Optional.of(text);
+        if (!text.isEmpty())
+            throw new SettingsException(SECRET + " and " + SECRET_FILE + " are both set: leave one out");
+        try {
+            return Optional.of(Files.readString(Path.of(file)));
+        } catch (IOException unreadable) {
+            throw new SettingsException(SECRET_FILE + ": cannot read " + file + " as text: " + unreadable, unreadable);
+        }
+    }
+
+    /** Whoever is let in at the cluster port may do everything, so it is never more open than the doors on its host. */
+    private static Optional<String> drawnSecret(BrokerSettings broker, boolean isAlone) {
+        DeclaredListeners declared = new DeclaredListeners(broker::text);
+        boolean isOpen = declared.protocol(declared.interBroker()) == SecurityProtocol.PLAINTEXT
+                && declared.protocol(DeclaredListeners.GRPC) == SecurityProtocol.PLAINTEXT
+                && !broker.isSet("authorizer.class.name");
+        if (isOpen) return Optional.empty();
+        if (!isAlone)
+            throw new SettingsException("nodes with TLS, SASL or ACLs know each other by a secret: make one with"
+                    + " `openssl rand -hex 32 > cluster.secret`, and name that file in " + SECRET_FILE
+                    + " on every node");
+        LOG.info("no other node can join this one until both are given the same {}", SECRET_FILE);
+        return Optional.of(Nonces.next());
+    }
+
+    /** A sentence for the ports that other machines can reach without showing who they are; empty if there is none. */
+    static Optional<String> warning(NodeSecurity security, KafkaListeners listeners, Addresses addresses) {
+        List<String> open = new ArrayList<>();
+        for (ListenerPort port : listeners.ports())
+            if (isExposed(port) && !port.security().authenticates())
+                open.add("the listener " + port.security().name() + " ("
+                        + port.address().getPort() + ")");
+        if (isExposed(listeners.ports().get(0))) {
+            if (!security.grpc().authenticates()) open.add("the gRPC port (" + addresses.grpcPort() + ")");
+            if (security.secret().isEmpty())
+                open.add("the cluster port (" + addresses.clusterPort() + ", which " + SECRET_FILE + " closes)");
+        }
+        if (open.isEmpty()) return Optional.empty();
+        return Optional.of("whoever can reach this machine comes in without authentication at "
+                + String.join(", ", open) + ": see docs/security.md");
+    }
+
+    private static boolean isExposed(ListenerPort port) {
+        return !port.address().getAddress().isLoopbackAddress();
+    }
+
+    /** With a secret, all that Akka sends among nodes goes by mutual TLS: membership, the journal, the controller, groups, pulses. */
+    static ActorSystemSetup akkaSetup(NodeSecurity security, BootstrapSetup bootstrap, Config akka) {
+        if (security.secret().isEmpty()) return ActorSystemSetup.create(bootstrap.withConfig(akka));
+        Config encrypted = akka.withValue("akka.remote.artery.transport", ConfigValueFactory.fromAnyRef("tls-tcp"));
+        ClusterPortTls engines = new ClusterPortTls(security.secret().orElseThrow());
+        return ActorSystemSetup.create(
+                bootstrap.withConfig(encrypted), SSLEngineProviderSetup.create(system -> engines));
+    }
+
+    static void renewCertificates(ActorSystem<?> system, NodeSecurity security, Config effective) {
+        if (security.all().stream().allMatch(listener -> listener.tls().isEmpty())) return;
+        Duration interval = effective.getDuration("akkord.tls.reload-interval");
+        Cancellable renewal = system.scheduler()
+                .scheduleWithFixedDelay(
+                        interval,
+                        interval,
+                        new CertificateRenewal(security),
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        NodeStop.at(system, Step.CLOSE_DOORS, "renewal of certificates", () -> {
+            renewal.cancel();
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
+    }
+}

@@ -1,0 +1,116 @@
+package akkord.sharding.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.domain.ListenerAddress;
+import akkord.protocol.security.listener.NodeSecurity;
+import akkord.sharding.metadata.ImageCache;
+import akkord.sharding.settings.ConfigLayers;
+import akkord.sharding.settings.NodeSettings;
+import akkord.sharding.settings.SettingOverride;
+import akkord.sharding.settings.SettingsException;
+import akkord.sharding.settings.SettingsReader;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What follows from the settings before any port is open. */
+class PortSecurityTest {
+
+    private static final Addresses PORTS = new Addresses(8080, 9192, 25520);
+    private static final String SASL = "listeners=SASL_PLAINTEXT://0.0.0.0:9092";
+    private static final String NAMED = "akkord.advertised-host=localhost";
+
+    private record Ports(NodeSettings settings, NodeSecurity security, KafkaListeners listeners) {
+        Optional<String> warning() {
+            return PortSecurity.warning(security, listeners, PORTS);
+        }
+    }
+
+    @Test
+    void aNodeThatIsToldNothingIsOnLoopbackAndRegistersNoListeners() {
+        Ports ports = read(false);
+        assertThat(ports.warning()).isEmpty();
+        assertThat(ports.security().secret()).isEmpty();
+        assertThat(ports.listeners().registered()).isNull();
+    }
+
+    @Test
+    void anotherAddressWithoutAuthenticationIsWarnedOf() {
+        assertThat(read(false, "akkord.host=0.0.0.0", NAMED).warning().orElseThrow())
+                .contains("PLAINTEXT (9192)", "gRPC port (8080)", "cluster port (25520");
+        assertThat(read(true, SASL, NAMED).warning()).isEmpty();
+        assertThat(read(true, SASL, NAMED, "listener.security.protocol.map=GRPC:PLAINTEXT")
+                        .warning()
+                        .orElseThrow())
+                .contains("gRPC")
+                .doesNotContain("cluster port");
+    }
+
+    @Test
+    void aSecuredNodeNeverHasAnOpenClusterPort() {
+        for (String secured : List.of(
+                SASL,
+                "listener.security.protocol.map=GRPC:SASL_PLAINTEXT",
+                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")) {
+            assertThat(read(true, secured, NAMED).security().secret()).isPresent();
+            assertThatThrownBy(() -> read(false, secured, NAMED))
+                    .isInstanceOf(SettingsException.class)
+                    .hasMessageContaining("akkord.cluster.secret-file");
+        }
+    }
+
+    @Test
+    void theInterBrokerListenerIsTheNodesAddressAndOthersHaveTheirOwn() {
+        Ports ports = read(
+                false,
+                "listeners=outside://127.0.0.1:0,INSIDE://127.0.0.2:9092,CONTROLLER://:9093",
+                "advertised.listeners=OUTSIDE://[2001:db8::7]:443,INSIDE://localhost:9092",
+                "listener.security.protocol.map=INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT",
+                "inter.broker.listener.name=INSIDE");
+        assertThat(ports.settings().host()).isEqualTo("127.0.0.2");
+        assertThat(ports.listeners().registered())
+                .containsExactly(
+                        new ListenerAddress("INSIDE", "localhost", 9192),
+                        new ListenerAddress("OUTSIDE", "2001:db8::7", 443));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            listeners=SSL://127.0.0.1:1                      | set ssl.keystore.location
+            listeners=SSL://:1,SSL://:2                      | has a name twice
+            listeners=localhost:9092                         | is no listener
+            inter.broker.listener.name=OTHER                 | is not among the listeners
+            sasl.enabled.mechanisms=GSSAPI                   | must name PLAIN
+            sasl.enabled.mechanisms=OAUTHBEARER              | signed tokens only
+            sasl.server.callback.handler.class=com.Directory | are not loaded
+            sasl.jaas.config=Module required user_a hunter2; | sasl.jaas.config cannot be read
+            akkord.cluster.secret=hunter2                    | at least 32
+            """)
+    void whatCannotBeUsedIsRefusedInASentence(String setting, String sentence) {
+        assertThatThrownBy(() -> read(true, SASL, NAMED, "sasl.enabled.mechanisms=PLAIN", setting))
+                .isInstanceOf(SettingsException.class)
+                .hasMessageContaining(sentence)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    private static Ports read(boolean isAlone, String... lines) {
+        List<SettingOverride> given = Stream.of(lines)
+                .map(line -> line.split("=", 2))
+                .map(pair -> SettingOverride.property(pair[0], pair[1]))
+                .toList();
+        ConfigLayers layers = ConfigLayers.load(null, given, new Properties());
+        NodeSettings settings = SettingsReader.read(layers);
+        BrokerSettings broker = SettingsReader.broker(layers);
+        NodeSecurity security =
+                PortSecurity.read(broker, layers.effective(), isAlone, new ImageCache(1), Clock.systemUTC());
+        return new Ports(settings, security, KafkaListeners.check(settings, PORTS, broker, security));
+    }
+}
