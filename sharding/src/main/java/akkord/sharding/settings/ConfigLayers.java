@@ -47,7 +47,9 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
         Config fromFile = file == null ? ConfigFactory.empty() : parse(file, remarks);
         try {
             Config everything = properties.withFallback(fromFile).withFallback(defaults);
-            Config given = InterBrokerAddress.merged(placed(properties, reference, remarks), placed(fromFile.resolveWith(everything), reference, remarks));
+            Config given = InterBrokerAddress.merged(
+                    placed(properties, reference, remarks),
+                    placed(fromFile.resolveWith(everything), reference, remarks));
             return new ConfigLayers(given, given.withFallback(defaults).resolve(), reference, List.copyOf(remarks));
         } catch (ConfigException e) {
             throw new SettingsException("cannot use the configuration: " + sentence(e), e);

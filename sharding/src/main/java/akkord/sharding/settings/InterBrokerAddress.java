@@ -1,11 +1,11 @@
 package akkord.sharding.settings;
 
-import com.typesafe.config.ConfigValueFactory;
 import akkord.protocol.config.DeclaredListeners;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import java.util.HashMap;
 import java.util.Map;
@@ -48,12 +48,15 @@ final class InterBrokerAddress {
      *
      * @param kafka its settings that are not yet in the block {@code broker}
      */
-static Config asFarAsKnown(Config layer, Map<String, ConfigValue> kafka) {
-try { return merged(layer.withFallback(ConfigValueFactory.fromMap(kafka).atKey(BrokerBlock.NAME))); }
-catch (SettingsException toldWhenAllLayersAreMerged) { return layer; }
-}
+    static Config asFarAsKnown(Config layer, Map<String, ConfigValue> kafka) {
+        try {
+            return merged(layer.withFallback(ConfigValueFactory.fromMap(kafka).atKey(BrokerBlock.NAME)));
+        } catch (SettingsException toldWhenAllLayersAreMerged) {
+            return layer;
+        }
+    }
 
-private static Config withAddress(Config layer, DeclaredListeners declared) {
+    private static Config withAddress(Config layer, DeclaredListeners declared) {
         Map<String, Object> own = new HashMap<>();
         String name = declared.interBroker();
         value(layer, "listeners").flatMap(given -> declared.bound(name)).ifPresent(bound -> {

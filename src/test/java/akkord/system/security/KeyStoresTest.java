@@ -1,0 +1,101 @@
+package akkord.system.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.protocol.security.tls.TlsContexts;
+import akkord.protocol.security.tls.TlsMaterial;
+import akkord.protocol.security.tls.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keys and certificates in the forms that openssl writes. */
+@Execution(ExecutionMode.CONCURRENT)
+class KeyStoresTest {
+
+    @TempDir
+    Path folder;
+
+    private Authority authority;
+
+    @BeforeEach
+    void makeAnAuthority() throws IOException {
+        authority = new Authority(folder);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pkey",
+                "pkey -traditional",
+                "pkcs8 -topk8 -v2 aes-256-cbc -passout pass:word",
+                "pkcs8 -topk8 -v1 PBE-SHA1-3DES -passout pass:word"
+            })
+    void keysAreReadInEveryFormAlsoAsOneLine(String conversion) throws IOException {
+        for (Authority.Issued issued : List.of(authority.issue("ec"), authority.issueRsa("rsa"))) {
+            TlsContexts tls = open(Map.of(
+                    "ssl.keystore.key",
+                            authority
+                                    .openssl(conversion + " -in " + issued.key().getFileName())
+                                    .replace('\n', ' '),
+                    "ssl.keystore.certificate.chain", Files.readString(issued.certificate()),
+                    "ssl.key.password", "word"));
+            assertThat(tls.current().certificates()).hasSize(1);
+        }
+    }
+
+    @Test
+    void halfARenewalAndAnExpiredCertificateLeaveTheFormerKeys() throws IOException {
+        Authority.Issued used = authority.issue("used");
+        TlsContexts tls = open(Map.of("ssl.keystore.location", used.key() + "," + used.certificate()));
+        TlsMaterial former = tls.current();
+        assertThat(tls.reload(Instant.now())).isFalse();
+
+        Files.copy(authority.issue("next").key(), used.key(), StandardCopyOption.REPLACE_EXISTING);
+        assertThatThrownBy(() -> tls.reload(Instant.now()))
+                .hasMessageContaining("the private key is not that of the certificate");
+        authority.issueExpired("used");
+        assertThatThrownBy(() -> tls.reload(Instant.now())).hasMessageContaining("is not valid now");
+        assertThat(tls.current()).isSameAs(former);
+
+        authority.issue("used");
+        assertThat(tls.reload(Instant.now())).isTrue();
+        assertThat(tls.current().certificates()).isNotEqualTo(former.certificates());
+    }
+
+    @Test
+    void whatCannotBeUsedIsNamedWithoutItsPassword() throws IOException {
+        authority.issue("node");
+        assertThatThrownBy(() -> open(Map.of(
+                        "ssl.keystore.location",
+                        authority.pkcs12("node").toString(),
+                        "ssl.keystore.password",
+                        "mistyped")))
+                .hasMessageContainingAll("node.p12", "password")
+                .hasMessageNotContaining("mistyped");
+        assertThatThrownBy(() -> open(Map.of("ssl.keystore.location", folder + "/none")))
+                .hasMessageContaining("there is no file");
+        assertThatThrownBy(() -> open(Map.of(
+                        "ssl.truststore.location",
+                        Files.createFile(folder.resolve("empty")).toString())))
+                .hasMessageContaining("is empty");
+        assertThatThrownBy(() -> open(Map.of("ssl.enabled.protocols", "TLSv1.1")))
+                .hasMessageContaining("TLSv1.2");
+    }
+
+    private static TlsContexts open(Map<String, String> settings) {
+        return TlsContexts.of(TlsSettings.of(settings::get));
+    }
+}
