@@ -20,10 +20,16 @@ final class Answers {
     private final Queue<ConsumeResponse> waiting = new ArrayDeque<>();
     private @Nullable CompletableFuture<Optional<ConsumeResponse>> room;
     private @Nullable Refusal why;
+    private @Nullable Assigned assignment;
     private boolean over;
 
     void assigned(Assigned assigned) {
         waiting.add(ConsumeResponse.newBuilder().setAssigned(assigned).build());
+    }
+
+    void assignedIfNew(Assigned assigned) {
+        if (!assigned.equals(assignment)) assigned(assigned);
+        assignment = assigned;
     }
 
     void records(FetchResponse records) {
@@ -35,6 +41,7 @@ final class Answers {
     }
 
     void revoked() {
+        assignment = null;
         waiting.add(ConsumeResponse.newBuilder()
                 .setRevoked(Revoked.getDefaultInstance())
                 .build());

@@ -62,6 +62,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private @Nullable KnownPartitions known;
     private @Nullable Reading reading;
     private boolean atMostOnce;
+    private boolean withRecords;
     private boolean pulling;
     private boolean committing;
     private @Nullable CompletableFuture<Done> taken;
@@ -134,6 +135,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
             return;
         }
         atMostOnce = join.getDelivery() == Delivery.DELIVERY_AT_MOST_ONCE;
+        withRecords = !join.getWithoutRecords();
         Membership mine = new Membership(context, join);
         membership = mine;
         reading = new Reading(context.fetch(), join.getStart(), join.getMaxBytes(), join.getUncommitted());
@@ -214,7 +216,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         reading().from(partitions, committed, Objects.requireNonNull(known), image());
         mine().reads(reading().topics());
         beginThen(() -> {
-            answers.assigned(reading().assigned(mine().generation(), mine().memberId()));
+            if (withRecords) answers.assigned(reading().assigned(mine().generation(), mine().memberId()));
             phase = Phase.READING;
             read();
         });
@@ -241,7 +243,11 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private void read() {
         pulling = false;
         committing = false;
-        reading().open(getContext().getSystem());
+        if (withRecords) reading().open(getContext().getSystem());
+        else {
+            answers.assignedIfNew(reading().assigned(mine().generation(), mine().memberId()));
+            if (!reading().hasBegun()) readAnewLater();
+        }
     }
 
     private void readAnewLater() {

@@ -170,6 +170,11 @@ final class Reading {
         return new TopicPartition(position.getTopic(), position.getPartition());
     }
 
+    /** Whether it has an offset in each of its partitions. */
+    boolean hasBegun() {
+        return positions.values().stream().allMatch(Start::hasOffset);
+    }
+
     boolean isEmpty() {
         return positions.isEmpty();
     }
