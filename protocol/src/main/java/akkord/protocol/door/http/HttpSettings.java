@@ -1,0 +1,31 @@
+package akkord.protocol.door.http;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.List;
+
+/** What all routes share of the block {@code akkord.http}, where each is explained. */
+record HttpSettings(
+        List<String> allowedHosts,
+        List<String> allowedOrigins,
+        int bodyBytesMax,
+        Duration bodyTimeout,
+        long bodiesBytesMax,
+        int requestsMax,
+        int streamsMax,
+        Duration heartbeatInterval,
+        int socketInFlightMax) {
+
+    static HttpSettings from(Config http) {
+        return new HttpSettings(
+                http.getStringList("allowed-hosts"),
+                http.getStringList("allowed-origins"),
+                (int) Math.min(1 << 30, http.getBytes("body-size-max")),
+                http.getDuration("body-timeout"),
+                Math.max(http.getBytes("bodies-size-max"), http.getBytes("body-size-max")),
+                http.getInt("requests-max"),
+                http.getInt("streams-max"),
+                http.getDuration("heartbeat-interval"),
+                http.getInt("socket-in-flight-max"));
+    }
+}

@@ -1,0 +1,128 @@
+package akkord.protocol.door.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import akka.http.javadsl.model.ws.Message;
+import akka.http.javadsl.model.ws.TextMessage;
+import akka.http.javadsl.model.ws.WebSocketUpgrade;
+import akka.japi.pf.PFBuilder;
+import akka.stream.KillSwitches;
+import akka.stream.SharedKillSwitch;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+
+/** The answers without an end, Server-Sent Events and WebSockets: counted, kept alive, and ended when the node stops. */
+final class OpenStreams {
+
+    private static final ContentType EVENTS = ContentTypes.parse(ServerEvent.TYPE);
+    private static final ByteString FIRST = ByteString.fromString("retry: 1000\n");
+    private static final ByteString HEARTBEAT = ByteString.fromString(":\n");
+    private static final int CHUNK_BYTES = 32 << 10;
+
+    private final HttpSettings settings;
+    private final Bodies bodies;
+    private final SharedKillSwitch stop = KillSwitches.shared("http-streams");
+    private final AtomicInteger open = new AtomicInteger();
+
+    OpenStreams(HttpSettings settings, Bodies bodies, CompletionStage<?> stopping) {
+        this.settings = settings;
+        this.bodies = bodies;
+        stopping.thenRun(stop::shutdown);
+    }
+
+    HttpResponse events(Source<ServerEvent, ?> events) {
+        checkRoom(open.get() + 1);
+        Source<ByteString, ?> bytes = counted(events)
+                .via(stop.<ServerEvent>flow())
+                .recover(last(error -> ServerEvent.of("failure", error.json())))
+                .map(ServerEvent::bytes)
+                .batchWeighted(CHUNK_BYTES, event -> (long) event.size(), event -> event, ByteString::concat)
+                .keepAlive(settings.heartbeatInterval(), () -> HEARTBEAT)
+                .prepend(Source.single(FIRST));
+        return HttpResponse.create()
+                .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
+                .withEntity(HttpEntities.createChunked(EVENTS, bytes));
+    }
+
+    HttpResponse socket(
+            HttpRequest request, Function<byte[], CompletionStage<byte[]>> answer, Source<byte[], ?> unasked) {
+        WebSocketUpgrade upgrade = request.getAttribute(AttributeKeys.webSocketUpgrade)
+                .orElseThrow(() ->
+                        new HttpError(426, "this is a WebSocket; open it with a client for those, over HTTP/1.1"));
+        checkRoom(open.get() + 1);
+        Bodies.Share share = bodies.share();
+        // The socket ends by ending its input, so that each message that was taken is answered first.
+        SharedKillSwitch input = KillSwitches.shared("socket");
+        AtomicReference<List<byte[]>> farewell = new AtomicReference<>(List.of());
+        Function<HttpError, List<byte[]>> fail = error -> {
+            farewell.set(List.of(Json.bytes(error.json().put("type", "failure"))));
+            return List.of();
+        };
+        Source<byte[], ?> pushed = counted(unasked)
+                .map(message -> List.<byte[]>of(message))
+                .recover(last(fail))
+                .mapConcat(messages -> messages)
+                .watchTermination((ignored, ended) -> ended.thenRun(input::shutdown))
+                .concat(Source.<byte[]>never());
+        return upgrade.handleMessagesWith(Flow.<Message>create()
+                .mapAsync(1, message -> receive(message, share).thenApply(whole -> List.<byte[]>of(whole)))
+                .recover(last(fail))
+                .mapConcat(messages -> messages)
+                .via(stop.<byte[]>flow())
+                .via(input.<byte[]>flow())
+                .mapAsync(settings.socketInFlightMax(), message -> answer.apply(message)
+                        .whenComplete((answered, failure) -> share.giveBack(message.length)))
+                .merge(pushed, true)
+                .concatLazy(Source.lazySource(() -> Source.from(farewell.get())))
+                .<Message>map(json -> TextMessage.create(new String(json, UTF_8)))
+                .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> share.close())));
+    }
+
+    private static CompletionStage<byte[]> receive(Message message, Bodies.Share share) {
+        if (!message.isText()) return share.receive(message.asBinaryMessage().getStreamedData());
+        TextMessage text = message.asTextMessage();
+        return text.isStrict()
+                ? completedFuture(share.receive(ByteString.fromString(text.getStrictText())))
+                : share.receive(text.getStreamedText().map(ByteString::fromString));
+    }
+
+    /** Counts it from when it runs: an answer whose client has gone before is never run, and would never be counted down. */
+    private <T> Source<T, ?> counted(Source<T, ?> stream) {
+        return Source.fromMaterializer((materializer, attributes) -> {
+            Source<T, ?> admitted = open.incrementAndGet() > settings.streamsMax() ? Source.<T>failed(full()) : stream;
+            return admitted.watchTermination(
+                    (ignored, ended) -> ended.whenComplete((done, failure) -> open.decrementAndGet()));
+        });
+    }
+
+    private void checkRoom(int streams) {
+        if (streams > settings.streamsMax()) throw full();
+    }
+
+    private HttpError full() {
+        return new HttpError(
+                503,
+                "this node has " + settings.streamsMax()
+                        + " streams open (akkord.http.streams-max); close some, or ask another node");
+    }
+
+    private static <T> scala.PartialFunction<Throwable, T> last(Function<HttpError, T> element) {
+        return new PFBuilder<Throwable, T>()
+                .matchAny(failure -> element.apply(HttpError.of(failure)))
+                .build();
+    }
+}

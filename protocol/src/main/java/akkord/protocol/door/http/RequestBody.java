@@ -1,0 +1,84 @@
+package akkord.protocol.door.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.Done;
+import akka.http.javadsl.model.HttpEntity;
+import akka.http.javadsl.model.HttpRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.zip.GZIPInputStream;
+
+/** The body of one request, which is either read or dropped. */
+final class RequestBody {
+
+    private static final int UNPACKED_AT_A_TIME_BYTES = 16 << 10;
+
+    private final HttpRequest request;
+    private final Bodies bodies;
+    private final Bodies.Share share;
+    private boolean isRead;
+
+    RequestBody(HttpRequest request, Bodies bodies) {
+        this.request = request;
+        this.bodies = bodies;
+        this.share = bodies.share();
+    }
+
+    /** @param mediaTypes that the route accepts; none: it looks at no body */
+    CompletionStage<byte[]> read(Set<String> mediaTypes) {
+        HttpEntity entity = request.entity();
+        if (mediaTypes.isEmpty() || entity.isKnownEmpty()) return completedFuture(new byte[0]);
+        boolean isGzip = isGzip();
+        entity.getContentLengthOption().ifPresent(bodies::checkSize);
+        isRead = true;
+        CompletionStage<byte[]> sent = entity instanceof HttpEntity.Strict whole
+                ? completedFuture(share.receive(whole.getData()))
+                : share.receive(entity.getDataBytes());
+        return sent.thenApply(bytes -> {
+            if (bytes.length == 0) return bytes;
+            checkType(mediaTypes);
+            return isGzip ? unpacked(bytes) : bytes;
+        });
+    }
+
+    /** Completes when the answer may be sent. */
+    CompletionStage<Done> close() {
+        share.close();
+        return isRead || request.entity() instanceof HttpEntity.Strict
+                ? completedFuture(Done.done())
+                : bodies.drop(request.entity().getDataBytes());
+    }
+
+    private void checkType(Set<String> mediaTypes) {
+        String type = HttpCall.mediaType(request);
+        if (!mediaTypes.contains(type) && !mediaTypes.contains(Route.ANY_TYPE))
+            throw new HttpError(415, "Content-Type must be " + String.join(" or ", mediaTypes) + ", not " + type);
+    }
+
+    private boolean isGzip() {
+        String encoding = HttpCall.header(request, "Content-Encoding").orElse("identity");
+        if (encoding.equalsIgnoreCase("identity")) return false;
+        if (encoding.equalsIgnoreCase("gzip")) return true;
+        throw new HttpError(415, "Content-Encoding must be gzip or identity, not " + encoding);
+    }
+
+    private byte[] unpacked(byte[] packed) {
+        ByteArrayOutputStream whole = new ByteArrayOutputStream();
+        byte[] part = new byte[UNPACKED_AT_A_TIME_BYTES];
+        share.giveBack(packed.length);
+        try (InputStream in = new GZIPInputStream(new java.io.ByteArrayInputStream(packed))) {
+            for (int length = in.read(part); length >= 0; length = in.read(part)) {
+                bodies.checkSize((long) whole.size() + length);
+                share.take(length);
+                whole.write(part, 0, length);
+            }
+        } catch (IOException wrong) {
+            throw new HttpError(400, "the body is not gzip, as its Content-Encoding says, or not all of it");
+        }
+        return whole.toByteArray();
+    }
+}

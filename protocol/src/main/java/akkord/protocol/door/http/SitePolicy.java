@@ -1,0 +1,105 @@
+package akkord.protocol.door.http;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.Uri;
+import akka.http.javadsl.model.headers.RawHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps pages of other sites from using a visitor's browser, with its credentials and its place in the network, against the node.
+ * It goes by headers that a page cannot set, so programs need no token.
+ *
+ * @param hosts see {@code akkord.http.allowed-hosts}
+ * @param origins see {@code akkord.http.allowed-origins}
+ */
+record SitePolicy(List<String> hosts, List<String> origins) {
+
+    private static final String ANY_HOST = "*";
+    private static final Pattern ORIGIN = Pattern.compile("^https?://([^/?#]*)");
+
+    static SitePolicy of(HttpContext context, HttpSettings settings) {
+        List<String> hosts = new ArrayList<>(settings.allowedHosts());
+        hosts.add(context.host());
+        hosts.add(origin(context.url()).replaceAll("^.*//|:\\d+$", ""));
+        // under a foreign name a browser neither takes the node's certificate nor sends the user's credentials
+        if (context.access().isEncrypted() || !context.access().schemes().isEmpty()) hosts.add(ANY_HOST);
+        return new SitePolicy(
+                hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).toList(), settings.allowedOrigins());
+    }
+
+    /** @throws HttpError when the request may come from a page of another site */
+    void check(HttpRequest request, boolean isPage) {
+        checkHost(request.getUri());
+        if (isPage && request.method().isSafe()) return;
+        Optional<String> page = HttpCall.header(request, "Origin").or(() -> HttpCall.header(request, "Referer"));
+        if (page.map(SitePolicy::origin).filter(origins::contains).isPresent()) return;
+        // browsers say Sec-Fetch-Site only over TLS and to localhost
+        boolean isOwn = HttpCall.header(request, "Sec-Fetch-Site")
+                .map(site -> site.equals("same-origin") || site.equals("none"))
+                .orElseGet(() -> page.isEmpty() || isAt(page.get(), request.getUri()));
+        if (!isOwn) throw foreign();
+    }
+
+    /** Against DNS rebinding, by which another site becomes the node's own in the eyes of a browser. */
+    private void checkHost(Uri uri) {
+        String name = uri.getHost().address().toLowerCase(Locale.ROOT);
+        if (!uri.getHost().isNamedHost() || !name.contains(".")) return;
+        for (String host : hosts)
+            if (host.equals(ANY_HOST) || host.equals(name) || (host.startsWith(".") && name.endsWith(host))) return;
+        throw new HttpError(
+                421,
+                "this node is not known as " + name
+                        + "; use its address, or add the name to akkord.http.allowed-hosts");
+    }
+
+    static boolean isPreflight(HttpRequest request) {
+        return request.method().value().equals("OPTIONS")
+                && request.getHeader("Access-Control-Request-Method").isPresent();
+    }
+
+    HttpResponse preflight(HttpRequest request, String methods) {
+        if (permissions(request).isEmpty()) throw foreign();
+        String headers =
+                HttpCall.header(request, "Access-Control-Request-Headers").orElse("content-type");
+        return HttpResponse.create()
+                .withStatus(204)
+                .addHeader(RawHeader.create("Access-Control-Allow-Methods", methods))
+                .addHeader(RawHeader.create("Access-Control-Allow-Headers", headers))
+                .addHeader(RawHeader.create("Access-Control-Max-Age", "600"));
+    }
+
+    /** The headers that let a page of an allowed site read the answer. */
+    List<HttpHeader> permissions(HttpRequest request) {
+        return HttpCall.header(request, "Origin")
+                .filter(origins::contains)
+                .map(origin -> List.<HttpHeader>of(
+                        RawHeader.create("Access-Control-Allow-Origin", origin),
+                        RawHeader.create("Access-Control-Allow-Credentials", "true"),
+                        RawHeader.create("Vary", "Origin")))
+                .orElse(List.of());
+    }
+
+    private static String origin(String url) {
+        Matcher origin = ORIGIN.matcher(url);
+        return origin.find() ? origin.group() : "";
+    }
+
+    /** Whatever the scheme: a proxy in front of the node may have ended TLS. */
+    private static boolean isAt(String url, Uri own) {
+        Matcher origin = ORIGIN.matcher(url);
+        int port = own.asScala().authority().port();
+        return origin.find() && origin.group(1).equalsIgnoreCase(own.getHost() + (port == 0 ? "" : ":" + port));
+    }
+
+    private static HttpError foreign() {
+        return new HttpError(
+                403, "pages of other sites may not use this node, unless akkord.http.allowed-origins names them");
+    }
+}
