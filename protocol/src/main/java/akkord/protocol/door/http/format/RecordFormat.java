@@ -1,0 +1,120 @@
+package akkord.protocol.door.http.format;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.Schema;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.Header;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** How keys and values stand in JSON. */
+public enum RecordFormat {
+    /** As strings in base64. */
+    BINARY,
+    /** As themselves. */
+    JSON,
+    /** As strings. */
+    TEXT,
+    /** The value as a CloudEvent in JSON, the key as a string. */
+    CLOUDEVENTS;
+
+    public static final String NAMES = "binary, json, text or cloudevents";
+
+    private static final Schema ENCODING = Schema.TEXT.meaning("base64, where the bytes do not fit the format");
+
+    static final Schema HEADERS = Schema.arrayOf(Schema.OBJECT
+            .with("key", Schema.TEXT)
+            .optional("value", Schema.TEXT.orNull().meaning("base64")));
+
+    /** What {@link #writeFields} writes. */
+    public static final Schema RECORD = Schema.OBJECT
+            .with("topic", Schema.TEXT)
+            .with("key", Schema.ANY)
+            .with("value", Schema.ANY)
+            .with("partition", Schema.INTEGER)
+            .with("offset", Schema.INTEGER)
+            .optional("key_encoding", ENCODING)
+            .optional("value_encoding", ENCODING)
+            .optional("timestamp", Schema.INTEGER)
+            .optional("headers", HEADERS);
+
+    private final String mediaType = "application/vnd.kafka." + name().toLowerCase(Locale.ROOT) + ".v2+json";
+
+    public static RecordFormat named(String name) {
+        for (RecordFormat format : values()) if (format.name().equalsIgnoreCase(name)) return format;
+        throw new HttpError(42204, "the format must be " + NAMES + ", not \"" + name + "\"");
+    }
+
+    public static String[] mediaTypes() {
+        return Stream.of(values()).map(RecordFormat::mediaType).toArray(String[]::new);
+    }
+
+    public String mediaType() {
+        return mediaType;
+    }
+
+    /** The fields that the REST Proxy gives of a record. */
+    public void writeFields(JsonGenerator out, TopicPartition partition, FetchedRecord record) throws IOException {
+        out.writeStringField("topic", partition.topic());
+        ofKeys().write(out, "key", record.hasKey() ? record.getKey() : null);
+        if (this == CLOUDEVENTS) {
+            out.writeFieldName("value");
+            CloudEvent.of(partition, record).write(out);
+        } else write(out, "value", record.hasValue() ? record.getValue() : null);
+        out.writeNumberField("partition", partition.partition());
+        out.writeNumberField("offset", record.getOffset());
+    }
+
+    /** The fields that it does not give, and that its strict clients would refuse. */
+    public static void writeDetails(JsonGenerator out, FetchedRecord record) throws IOException {
+        out.writeNumberField("timestamp", record.getTimestampMs());
+        out.writeArrayFieldStart("headers");
+        for (Header header : record.getHeadersList()) {
+            out.writeStartObject();
+            out.writeStringField("key", header.getName());
+            BINARY.write(out, "value", header.hasValue() ? header.getValue() : null);
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+    }
+
+    RecordFormat ofKeys() {
+        return this == CLOUDEVENTS ? TEXT : this;
+    }
+
+    /** Bytes that do not fit the format are neither dropped nor left in the way of those behind them. */
+    private void write(JsonGenerator out, String field, @Nullable ByteString bytes) throws IOException {
+        out.writeFieldName(field);
+        Optional<String> json = this == JSON && bytes != null ? RawJson.of(bytes) : Optional.empty();
+        if (bytes == null) out.writeNull();
+        else if (json.isPresent()) out.writeRawValue(json.get());
+        else if (this == TEXT && bytes.isValidUtf8()) out.writeUTF8String(bytes.toByteArray(), 0, bytes.size());
+        else {
+            out.writeBinary(bytes.toByteArray());
+            if (this != BINARY) out.writeStringField(field + "_encoding", "base64");
+        }
+    }
+
+    /** The value at which the parser of {@code text} stands, which is not null. */
+    ByteString read(JsonParser in, byte[] text) throws IOException {
+        if (this == JSON || this == CLOUDEVENTS) return RawJson.value(in, text);
+        if (!in.hasToken(JsonToken.VALUE_STRING))
+            throw RecordsReader.wrong(in, this == TEXT ? "a string" : "a string in base64");
+        if (this == TEXT) return ByteString.copyFromUtf8(in.getText());
+        try {
+            return UnsafeByteOperations.unsafeWrap(Base64.getDecoder().decode(in.getText()));
+        } catch (IllegalArgumentException notBase64) {
+            throw RecordsReader.wrong(in, "a string in base64");
+        }
+    }
+}

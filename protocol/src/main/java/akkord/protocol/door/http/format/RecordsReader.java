@@ -1,0 +1,136 @@
+package akkord.protocol.door.http.format;
+
+import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.Json;
+import akkord.protocol.door.http.Schema;
+import akkord.protocol.grpc.v1.Header;
+import akkord.protocol.grpc.v1.NewRecord;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+
+/** Reads the records of one body, all of them or none. A field that it does not know is refused: a misspelt value would be a tombstone. */
+public final class RecordsReader {
+
+    public static final Schema RECORDS = Schema.OBJECT.with(
+            "records",
+            Schema.arrayOf(Schema.OBJECT
+                    .optional("key", Schema.ANY)
+                    .optional("value", Schema.ANY)
+                    .optional("partition", Schema.INTEGER.orNull())
+                    .optional("timestamp", Schema.INTEGER.meaning("milliseconds since 1970"))
+                    .optional("headers", RecordFormat.HEADERS)));
+
+    private final byte[] body;
+    private final int elementsMax;
+    private final List<PostedRecord> records = new ArrayList<>();
+    private int elements;
+
+    /** @param elementsMax records and headers together */
+    public RecordsReader(byte[] body, int elementsMax) {
+        this.body = body;
+        this.elementsMax = elementsMax;
+    }
+
+    /** Of {@code {"records": [...]}}. Other fields beside it, such as those of schemas, mean nothing in these formats. */
+    public List<PostedRecord> records(RecordFormat format) {
+        return Json.read(body, in -> {
+            expect(in, JsonToken.START_OBJECT, "an object with \"records\"");
+            while (nextField(in)) {
+                if (in.currentName().equals("records")) {
+                    expect(in, JsonToken.START_ARRAY, "an array");
+                    while (nextObject(in)) records.add(record(in, format));
+                } else in.skipChildren();
+            }
+            if (records.isEmpty()) throw Json.wrongField("records", "an array of one record or more");
+            return records;
+        });
+    }
+
+    /** Of an array of CloudEvents, which may be empty. */
+    public List<PostedRecord> events() {
+        return Json.read(body, in -> {
+            expect(in, JsonToken.START_ARRAY, "an array of events");
+            while (nextObject(in))
+                records.add(PostedRecord.anywhere(CloudEvent.structuredRecord(RawJson.value(in, body))));
+            return records;
+        });
+    }
+
+    private PostedRecord record(JsonParser in, RecordFormat format) throws IOException {
+        NewRecord.Builder record = NewRecord.newBuilder();
+        OptionalInt partition = OptionalInt.empty();
+        while (nextField(in)) {
+            switch (in.currentName()) {
+                case "key" -> record.setKey(format.ofKeys().read(in, body));
+                case "value" -> record.setValue(format.read(in, body));
+                case "partition" -> partition = OptionalInt.of((int) number(in, Integer.MAX_VALUE));
+                case "timestamp" -> record.setTimestampMs(number(in, Long.MAX_VALUE));
+                case "headers" -> {
+                    expect(in, JsonToken.START_ARRAY, "an array");
+                    while (nextObject(in)) record.addHeaders(header(in));
+                }
+                default -> throw wrong(in, "named key, value, partition, timestamp or headers");
+            }
+        }
+        if (format != RecordFormat.CLOUDEVENTS) return new PostedRecord(partition, record.build());
+        if (!record.hasValue()) throw wrong(in, "a record with an event as its value");
+        return new PostedRecord(
+                partition,
+                CloudEvent.structuredRecord(record.getValue()).toBuilder()
+                        .mergeFrom(record.build())
+                        .build());
+    }
+
+    private Header header(JsonParser in) throws IOException {
+        Header.Builder header = Header.newBuilder();
+        ByteString name = null;
+        while (nextField(in)) {
+            switch (in.currentName()) {
+                case "key" -> name = RecordFormat.TEXT.read(in, body);
+                case "value" -> header.setValue(RecordFormat.BINARY.read(in, body));
+                default -> throw wrong(in, "named key or value");
+            }
+        }
+        if (name == null) throw wrong(in, "a header with a key");
+        return header.setNameBytes(name).build();
+    }
+
+    private boolean nextObject(JsonParser in) throws IOException {
+        if (in.nextToken() == JsonToken.END_ARRAY) return false;
+        expect(in, JsonToken.START_OBJECT, "an object");
+        if (++elements > elementsMax)
+            throw new HttpError(
+                    413,
+                    "the body has more than " + elementsMax
+                            + " records and headers (akkord.http.produce.elements-max); send it in parts");
+        return true;
+    }
+
+    /** Goes to the value of the object's next field that is not null. */
+    static boolean nextField(JsonParser in) throws IOException {
+        while (in.nextToken() == JsonToken.FIELD_NAME) if (in.nextToken() != JsonToken.VALUE_NULL) return true;
+        return false;
+    }
+
+    private static long number(JsonParser in, long max) throws IOException {
+        boolean isLong =
+                in.hasToken(JsonToken.VALUE_NUMBER_INT) && in.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
+        if (!isLong || in.getLongValue() < 0 || in.getLongValue() > max)
+            throw wrong(in, "a whole number from 0 to " + max);
+        return in.getLongValue();
+    }
+
+    static void expect(JsonParser in, JsonToken token, String expected) {
+        if (!in.hasToken(token)) throw wrong(in, expected);
+    }
+
+    static HttpError wrong(JsonParser in, String expected) {
+        String place = in.getParsingContext().pathAsPointer().toString();
+        return new HttpError(422, (place.isEmpty() ? "the body" : place) + " must be " + expected);
+    }
+}

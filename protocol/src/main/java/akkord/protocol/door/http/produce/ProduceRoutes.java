@@ -1,0 +1,116 @@
+package akkord.protocol.door.http.produce;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akka.http.javadsl.model.HttpResponse;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HttpCall;
+import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.Json;
+import akkord.protocol.door.http.Route;
+import akkord.protocol.door.http.Schema;
+import akkord.protocol.door.http.format.BinaryMode;
+import akkord.protocol.door.http.format.CloudEvent;
+import akkord.protocol.door.http.format.PostedRecord;
+import akkord.protocol.door.http.format.RecordFormat;
+import akkord.protocol.door.http.format.RecordsReader;
+import akkord.protocol.door.http.format.RestV2;
+import akkord.protocol.door.http.topic.TopicCalls;
+import akkord.protocol.door.http.topic.TopicRoutes;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+
+/** Records and CloudEvents that are posted to a topic or to one of its partitions. */
+public final class ProduceRoutes {
+
+    private static final Schema ANSWER = Schema.OBJECT
+            .with("offsets", Receipt.OFFSETS)
+            .with("key_schema_id", Schema.INTEGER.orNull())
+            .with("value_schema_id", Schema.INTEGER.orNull());
+
+    private final Producers producers;
+
+    public ProduceRoutes(Producers producers) {
+        this.producers = producers;
+    }
+
+    public List<Route> all() {
+        return List.of(
+                post("/topics/{topic}", "Writes records to a topic").to(call -> write(call, records(call))),
+                post("/topics/{topic}/partitions/{partition}", "Writes records to one partition")
+                        .to(this::toPartition));
+    }
+
+    private static Route.Builder post(String path, String summary) {
+        return Route.post(path, summary)
+                .accepts(RecordsReader.RECORDS, RecordFormat.mediaTypes())
+                .accepts(RecordsReader.RECORDS, Json.TYPE, RestV2.TYPE)
+                .accepts(CloudEvent.SCHEMA, CloudEvent.TYPE)
+                .accepts(Schema.arrayOf(CloudEvent.SCHEMA), CloudEvent.BATCH_TYPE)
+                .accepts(
+                        Schema.ANY.meaning("the data of a CloudEvent whose attributes are headers: ce-id and so on"),
+                        Route.ANY_TYPE)
+                .answers(ANSWER, RestV2.TYPE);
+    }
+
+    private CompletionStage<HttpResponse> toPartition(HttpCall call) {
+        TopicPartition partition = TopicRoutes.partition(call);
+        OptionalInt number = OptionalInt.of(partition.partition());
+        return write(
+                call,
+                records(call).stream()
+                        .map(posted -> new PostedRecord(number, posted.record()))
+                        .toList());
+    }
+
+    private CompletionStage<HttpResponse> write(HttpCall call, List<PostedRecord> records) {
+        Producers.Lease producer = producers.lease(call);
+        return producer.write(call.path("topic"), records)
+                .whenComplete((receipt, failure) -> producer.giveBack())
+                .thenApply(ProduceRoutes::answer)
+                .exceptionallyCompose(failure -> refusal(call, records, HttpError.of(failure)));
+    }
+
+    /** The REST Proxy tells a missing partition from a missing topic, which Kafka's error does not. */
+    private static CompletionStage<HttpResponse> refusal(HttpCall call, List<PostedRecord> records, HttpError error) {
+        if (error.status() != 404) return failedFuture(error);
+        TopicPartition first = new TopicPartition(
+                call.path("topic"), records.get(0).partition().orElse(0));
+        return new TopicCalls(call.services()).describe(first).thenCompose(exists -> failedFuture(error));
+    }
+
+    private List<PostedRecord> records(HttpCall call) {
+        String type = call.mediaType();
+        if (type.equals(CloudEvent.BATCH_TYPE))
+            return producers.reader(call.body()).events();
+        if (type.equals(CloudEvent.TYPE))
+            return List.of(
+                    PostedRecord.anywhere(CloudEvent.structuredRecord(UnsafeByteOperations.unsafeWrap(call.body()))));
+        if (BinaryMode.isUsedBy(call.request()))
+            return List.of(PostedRecord.anywhere(
+                    BinaryMode.read(call.request(), call.body()).binaryRecord()));
+        return producers.reader(call.body()).records(format(type));
+    }
+
+    private static RecordFormat format(String type) {
+        if (type.equals(Json.TYPE)) return RecordFormat.JSON;
+        if (type.equals(RestV2.TYPE)) return RecordFormat.BINARY;
+        for (RecordFormat format : RecordFormat.values()) if (format.mediaType().equals(type)) return format;
+        throw new HttpError(
+                415,
+                "Content-Type must be application/vnd.kafka.FORMAT.v2+json (" + RecordFormat.NAMES
+                        + ") or that of a CloudEvent, not " + type);
+    }
+
+    private static HttpResponse answer(Receipt receipt) {
+        return RestV2.written(Json.write(out -> {
+            out.writeStartObject();
+            receipt.writeField(out);
+            out.writeNullField("key_schema_id");
+            out.writeNullField("value_schema_id");
+            out.writeEndObject();
+        }));
+    }
+}

@@ -1,0 +1,93 @@
+package akkord.protocol.door.http.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.Json;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.NewRecord;
+import com.google.protobuf.ByteString;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RecordFormatTest {
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "1",
+                "-0.10e+400",
+                "true",
+                "\"\"",
+                "\" a \\\" b \\\\\"",
+                "\"é😀\\u0000\"",
+                "[]",
+                "{\"a\":1,\"a\":[null,\" \"]}"
+            })
+    void jsonIsStoredAndGivenAsItWasWritten(String value) {
+        for (String space : List.of("", " \r\n\t")) {
+            String padded = space + value + space;
+            byte[] body = ("{\"records\":[{\"key\":" + padded + ",\"value\":" + padded + "}]}").getBytes(UTF_8);
+            NewRecord record =
+                    new RecordsReader(body, 1).records(RecordFormat.JSON).get(0).record();
+
+            assertThat(List.of(record.getKey(), record.getValue())).containsOnly(ByteString.copyFromUtf8(value));
+            assertThat(given(RecordFormat.JSON, padded.getBytes(UTF_8)))
+                    .contains("\"value\":" + value + ",\"partition\"");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "hello",
+                "1 2",
+                "1,\"offset\":9",
+                "\"open",
+                "\"a\n\ndata: b\"",
+                "{\"a\":",
+                "\u0000\u0000\u00001",
+                "\ufeff1"
+            })
+    void whatIsNoJsonIsGivenInBase64(String value) {
+        byte[] bytes = value.getBytes(UTF_8);
+
+        assertThat(given(RecordFormat.JSON, bytes))
+                .contains("\"value\":\"" + Base64.getEncoder().encodeToString(bytes)
+                        + "\",\"value_encoding\":\"base64\"");
+    }
+
+    @Test
+    void textIsOneLineAndWhatIsNoTextIsGivenInBase64() {
+        assertThat(given(RecordFormat.TEXT, "é\r\n\"".getBytes(UTF_8)))
+                .contains("\"value\":\"é\\r\\n\\\"\",\"partition\"");
+        assertThat(given(RecordFormat.TEXT, new byte[] {-1}))
+                .contains("\"value\":\"/w==\",\"value_encoding\":\"base64\"");
+    }
+
+    @Test
+    void aRecordThatIsNoCloudEventIsTheDataOfOne() {
+        assertThat(given(RecordFormat.CLOUDEVENTS, new byte[] {-1}))
+                .contains(
+                        "\"id\":\"7\",\"source\":\"/topics/t/partitions/0\",\"type\":\"akkord.record\",\"data_base64\":\"/w==\"");
+    }
+
+    private static String given(RecordFormat format, byte[] value) {
+        FetchedRecord record = FetchedRecord.newBuilder()
+                .setOffset(7)
+                .setValue(ByteString.copyFrom(value))
+                .build();
+        return new String(
+                Json.write(out -> {
+                    out.writeStartObject();
+                    format.writeFields(out, new TopicPartition("t", 0), record);
+                    out.writeEndObject();
+                }),
+                UTF_8);
+    }
+}
