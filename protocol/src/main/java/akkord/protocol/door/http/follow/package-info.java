@@ -1,0 +1,8 @@
+/**
+ * A topic as Server-Sent Events and on a WebSocket. The client carries its position, so it can go on at any node, and no node keeps
+ * anything for it.
+ */
+@NullMarked
+package akkord.protocol.door.http.follow;
+
+import org.jspecify.annotations.NullMarked;
