@@ -1,0 +1,116 @@
+package akkord.protocol.door.http.consumer;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.Cancellable;
+import akkord.protocol.door.http.HttpContext;
+import akkord.protocol.door.http.HttpError;
+import akkord.protocol.time.SteadyTime;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The instances of this node. Each is its maker's: to anybody else it does not exist. Any thread. */
+final class ConsumerInstances {
+
+    /** How often within the idle timeout the instances are looked at. */
+    private static final int SWEEPS = 10;
+
+    record Key(String principal, String group, String name) {}
+
+    private static final class Entry {
+        private final ConsumerInstance instance;
+        private int requests;
+        private long usedMillis = SteadyTime.millis();
+
+        Entry(ConsumerInstance instance) {
+            this.instance = instance;
+        }
+    }
+
+    private final HttpContext context;
+    private final ConsumerSettings settings;
+    private final Map<Key, Entry> entries = new HashMap<>();
+
+    ConsumerInstances(HttpContext context, ConsumerSettings settings) {
+        this.context = context;
+        this.settings = settings;
+        Duration interval = settings.idleTimeout().dividedBy(SWEEPS);
+        Cancellable sweeps = context.system()
+                .scheduler()
+                .scheduleWithFixedDelay(
+                        interval,
+                        interval,
+                        () -> closeAll(this::isIdle),
+                        context.system().executionContext());
+        context.stopping().thenRun(() -> {
+            sweeps.cancel();
+            closeAll(entry -> true);
+        });
+    }
+
+    synchronized void create(String principal, ConsumerOptions options) {
+        Key key = new Key(principal, options.group(), options.name());
+        if (!context.access().isServing()) throw new HttpError(503, "this node is stopping; ask another one");
+        if (entries.containsKey(key))
+            throw new HttpError(40902, "this node has a consumer \"" + key.name() + "\" in that group already");
+        if (entries.size() >= settings.instancesMax())
+            throw new HttpError(
+                    503,
+                    "this node has " + entries.size()
+                            + " consumers (akkord.http.consumers.instances-max); delete some, or ask another node");
+        entries.put(key, new Entry(new ConsumerInstance(context, settings, options)));
+    }
+
+    /** The instance does not expire during the request. */
+    <T> CompletionStage<T> use(Key key, Function<ConsumerInstance, CompletionStage<T>> request) {
+        Entry entry = begin(key);
+        return completedFuture(entry.instance).thenCompose(request).whenComplete((answer, failure) -> end(entry));
+    }
+
+    synchronized ConsumerInstance remove(Key key) {
+        Entry entry = entries.remove(key);
+        if (entry == null) throw unknown(key.name());
+        return entry.instance;
+    }
+
+    static HttpError unknown(String name) {
+        return new HttpError(
+                40403,
+                "this node has no consumer \"" + name
+                        + "\" of yours in that group; use its base_uri, or create it anew if it was idle or its node has stopped");
+    }
+
+    private synchronized Entry begin(Key key) {
+        Entry entry = entries.get(key);
+        if (entry == null) throw unknown(key.name());
+        if (entry.requests >= settings.waitingMax())
+            throw new HttpError(429, entry.requests + " requests wait for this consumer; send one after the other");
+        entry.requests++;
+        return entry;
+    }
+
+    private synchronized void end(Entry entry) {
+        entry.requests--;
+        entry.usedMillis = SteadyTime.millis();
+    }
+
+    private boolean isIdle(Entry entry) {
+        return entry.requests == 0
+                && SteadyTime.millis() - entry.usedMillis
+                        >= settings.idleTimeout().toMillis();
+    }
+
+    private synchronized void closeAll(Predicate<Entry> which) {
+        for (Iterator<Entry> all = entries.values().iterator(); all.hasNext(); ) {
+            Entry entry = all.next();
+            if (!which.test(entry)) continue;
+            all.remove();
+            entry.instance.close();
+        }
+    }
+}

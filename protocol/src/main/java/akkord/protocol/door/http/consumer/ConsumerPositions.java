@@ -1,0 +1,118 @@
+package akkord.protocol.door.http.consumer;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.topic.TopicCalls;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The partitions of an instance, the next offset to give of each, and what is committed of that. No I/O. */
+final class ConsumerPositions {
+
+    /** Who was read last comes last, so that a busy partition does not keep the others waiting. */
+    private final Set<TopicPartition> assigned = new LinkedHashSet<>();
+
+    private final Map<TopicPartition, Long> next = new HashMap<>();
+    private final Map<TopicPartition, Long> committed = new HashMap<>();
+    private Handout latest = Handout.NONE;
+
+    /** Partitions that it had before keep their positions. */
+    void assign(Collection<TopicPartition> partitions) {
+        takeBackUnsent();
+        assigned.clear();
+        assigned.addAll(partitions);
+        next.keySet().retainAll(assigned);
+        committed.keySet().retainAll(assigned);
+    }
+
+    List<TopicPartition> assigned() {
+        return List.copyOf(assigned);
+    }
+
+    List<TopicPartition> withoutPosition() {
+        return assigned.stream()
+                .filter(partition -> !next.containsKey(partition))
+                .toList();
+    }
+
+    /** In the order in which they are to be read. */
+    Map<TopicPartition, Long> known() {
+        Map<TopicPartition, Long> known = new LinkedHashMap<>();
+        for (TopicPartition partition : assigned)
+            if (next.containsKey(partition)) known.put(partition, next.get(partition));
+        return known;
+    }
+
+    /** Counts only for an assigned partition without a position. */
+    void beginAtCommitted(TopicPartition partition, long offset) {
+        if (offset >= 0 && assigned.contains(partition) && next.putIfAbsent(partition, offset) == null)
+            committed.put(partition, offset);
+    }
+
+    void checkAssigned(Collection<TopicPartition> partitions) {
+        for (TopicPartition partition : partitions)
+            if (!assigned.contains(partition))
+                throw new HttpError(
+                        40903, partition + " is not assigned to this consumer now; its /assignments tells which are");
+    }
+
+    void seek(Map<TopicPartition, Long> offsets) {
+        checkAssigned(offsets.keySet());
+        next.putAll(offsets);
+    }
+
+    Map<TopicPartition, Long> uncommitted() {
+        Map<TopicPartition, Long> moved = new HashMap<>(next);
+        moved.entrySet().removeAll(committed.entrySet());
+        return moved;
+    }
+
+    void committed(Map<TopicPartition, Long> offsets) {
+        committed.putAll(offsets);
+        committed.keySet().retainAll(assigned);
+    }
+
+    /** As much of a fetch from the {@link #known} positions as fits, and one record at least. The positions move behind just that. */
+    Handout take(List<PartitionRecords> fetched, long bytesMax) {
+        List<PartitionRecords> taken = new ArrayList<>();
+        long left = bytesMax;
+        for (PartitionRecords answer : fetched) {
+            if (answer.hasError()) continue;
+            List<FetchedRecord> records = answer.getRecordsList();
+            int count = 0;
+            for (; count < records.size(); count++) {
+                left -= records.get(count).getSerializedSize();
+                if (left < 0 && (count > 0 || !taken.isEmpty())) break;
+            }
+            TopicPartition partition = TopicCalls.partition(answer);
+            next.put(
+                    partition,
+                    count == records.size()
+                            ? answer.getNextOffset()
+                            : records.get(count).getOffset());
+            if (count == 0) continue;
+            taken.add(answer.toBuilder()
+                    .clearRecords()
+                    .addAllRecords(records.subList(0, count))
+                    .build());
+            assigned.remove(partition);
+            assigned.add(partition);
+        }
+        latest = new Handout(taken);
+        return latest;
+    }
+
+    /** What was taken last is to be given again, unless a connection has begun to send it. */
+    void takeBackUnsent() {
+        for (PartitionRecords unsent : latest.claim())
+            next.put(TopicCalls.partition(unsent), unsent.getRecords(0).getOffset());
+    }
+}

@@ -1,0 +1,165 @@
+package akkord.protocol.door.http.consumer;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorSystem;
+import akka.stream.BoundedSourceQueue;
+import akka.stream.KillSwitches;
+import akka.stream.SharedKillSwitch;
+import akka.stream.javadsl.Source;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.topic.TopicCalls;
+import akkord.protocol.grpc.v1.Assigned;
+import akkord.protocol.grpc.v1.CommitPositions;
+import akkord.protocol.grpc.v1.ConsumeRequest;
+import akkord.protocol.grpc.v1.ConsumeResponse;
+import akkord.protocol.grpc.v1.Consumer;
+import akkord.protocol.grpc.v1.JoinConsumers;
+import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.Released;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * An instance as a member of its group, from one join to its end. It sets the instance's partitions, and is used in its turns.
+ *
+ * <p>When the group rebalances while records are given out and not committed, the partitions are kept until the client commits or
+ * asks for more, or the group waits no longer. So a client that keeps asking shares no record with another.
+ */
+final class GroupMembership {
+
+    /** A commit is awaited in its turn, so there is at most one, beside the join and a release. */
+    private static final int SAID_MAX = 8;
+
+    private final Set<String> topics;
+    private final ConsumerPositions positions;
+    private final BoundedSourceQueue<ConsumeRequest> said;
+    private final SharedKillSwitch leaving = KillSwitches.shared("member");
+    private final CompletableFuture<HttpError> end = new CompletableFuture<>();
+    private volatile CompletableFuture<String> commit = completedFuture("");
+    private int generation;
+    private boolean isRevoked;
+    private boolean hasLostPositions;
+    private boolean hasLeft;
+
+    GroupMembership(
+            ActorSystem<?> system,
+            Consumer service,
+            ConsumerOptions options,
+            Set<String> topics,
+            ConsumerPositions positions,
+            Turns turns) {
+        this.topics = topics;
+        this.positions = positions;
+        var source = Source.<ConsumeRequest>queue(SAID_MAX)
+                .via(leaving.<ConsumeRequest>flow())
+                .preMaterialize(system);
+        said = source.first();
+        say(ConsumeRequest.newBuilder()
+                .setJoin(JoinConsumers.newBuilder()
+                        .setGroup(options.group())
+                        .addAllTopics(topics)
+                        .setStart(options.fromEarliest() ? TopicCalls.EARLIEST : TopicCalls.LATEST)
+                        .setWithoutRecords(true)));
+        Source.lazySource(() -> service.consume(source.second()))
+                .runForeach(
+                        response -> {
+                            if (response.hasCommitted())
+                                commit.complete(response.getCommitted().getRefusal());
+                            else turns.run(() -> hear(response));
+                        },
+                        system)
+                .whenComplete((done, failure) -> {
+                    end.complete(
+                            failure == null
+                                    ? new HttpError(503, "the consumer has left its group")
+                                    : HttpError.of(failure));
+                    commit.completeExceptionally(end.join());
+                });
+    }
+
+    Set<String> topics() {
+        return topics;
+    }
+
+    /** Why it is a member no more. */
+    Optional<HttpError> end() {
+        return end.isDone() ? Optional.of(end.join()) : Optional.empty();
+    }
+
+    CompletionStage<Void> commit(Map<TopicPartition, Long> offsets) {
+        if (hasLostPositions)
+            throw new HttpError(
+                    40903,
+                    "the group has rebalanced without waiting for this commit, and the records are given again; ask for records");
+        positions.checkAssigned(offsets.keySet());
+        if (offsets.isEmpty()) return CompletableFuture.allOf();
+        CommitPositions.Builder request = CommitPositions.newBuilder().setGeneration(generation);
+        offsets.forEach((partition, offset) -> request.addPositionsBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setOffset(offset));
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        commit = answer;
+        end().ifPresent(answer::completeExceptionally);
+        say(ConsumeRequest.newBuilder().setCommit(request));
+        return answer.thenAccept(refusal -> {
+            if (!refusal.isEmpty()) throw new HttpError(40903, "the offsets are not committed: " + refusal);
+            positions.committed(offsets);
+            if (positions.uncommitted().isEmpty()) releaseIfRevoked();
+        });
+    }
+
+    /** The client asks for more records, so it has committed what it means to. */
+    void polled() {
+        releaseIfRevoked();
+        hasLostPositions = false;
+    }
+
+    CompletionStage<Void> leave() {
+        hasLeft = true;
+        leaving.shutdown();
+        return end.thenRun(() -> {});
+    }
+
+    private void hear(ConsumeResponse response) {
+        if (hasLeft) return;
+        if (response.hasAssigned()) assigned(response.getAssigned());
+        else if (response.hasRevoked()) {
+            isRevoked = true;
+            if (positions.uncommitted().isEmpty()) releaseIfRevoked();
+        }
+    }
+
+    private void assigned(Assigned assignment) {
+        if (isRevoked) {
+            hasLostPositions = true;
+            isRevoked = false;
+            positions.assign(List.of());
+        }
+        generation = assignment.getGeneration();
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        for (Position each : assignment.getPartitionsList())
+            offsets.put(new TopicPartition(each.getTopic(), each.getPartition()), each.getOffset());
+        positions.assign(offsets.keySet());
+        offsets.forEach(positions::beginAtCommitted);
+    }
+
+    private void releaseIfRevoked() {
+        if (!isRevoked) return;
+        isRevoked = false;
+        positions.assign(List.of());
+        say(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
+    }
+
+    /** A stream that takes nothing any more is about to end, and will say why. */
+    private void say(ConsumeRequest.Builder request) {
+        said.offer(request.build());
+    }
+}
