@@ -10,6 +10,7 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
+import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.share.ShareAccess;
 import com.typesafe.config.Config;
 import java.time.Duration;
@@ -33,6 +34,11 @@ public record TestDoor(
         BrokerSettings settings,
         LogFolders logFolders)
         implements KafkaDoorContext {
+
+    @Override
+    public QuotaLedger quotas() {
+        return new QuotaLedger(metadata::image, () -> settings, 1 << 20, System::nanoTime);
+    }
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

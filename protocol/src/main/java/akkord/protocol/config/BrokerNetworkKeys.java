@@ -110,6 +110,7 @@ final class BrokerNetworkKeys {
                     .inEffect(),
             key("max.connection.creation.rate", INT, UNBOUNDED, "Connections a node accepts per second.")
                     .atLeast(0)
+                    .inEffect()
                     .changeable(),
             key("connections.max.idle.ms", LONG, "600000", "Milliseconds after which an idle connection is closed.")
                     .atLeast(-1)
@@ -211,9 +212,11 @@ final class BrokerNetworkKeys {
                     .atLeast(1)
                     .inEffect(),
             key("quota.window.num", INT, "11", "Windows that the measurement for client quotas remembers.")
-                    .atLeast(1),
+                    .atLeast(1)
+                    .inEffect(),
             key("quota.window.size.seconds", INT, "1", "Length of each of those windows, in seconds.")
-                    .atLeast(1),
+                    .atLeast(1)
+                    .inEffect(),
             key(
                             "replication.quota.window.num",
                             INT,
@@ -227,9 +230,11 @@ final class BrokerNetworkKeys {
                             INT,
                             "11",
                             "Windows that the measurement for quotas on changes of topics remembers.")
-                    .atLeast(1),
+                    .atLeast(1)
+                    .inEffect(),
             key("controller.quota.window.size.seconds", INT, "1", "Length of each of those windows, in seconds.")
-                    .atLeast(1));
+                    .atLeast(1)
+                    .inEffect());
 
     private BrokerNetworkKeys() {}
 }

@@ -52,7 +52,7 @@ public final class KafkaDoor {
         workers.allowCoreThreadTimeOut(true);
         TransferCounters counters = new TransferCounters();
         RequestTable table = new RequestTable(context, settings.topicWaitMax());
-        Services services = new Services(table, workers, new WelcomePage(context), counters);
+        Services services = new Services(table, workers, new WelcomePage(context), counters, context.quotas());
         return new Prepared(settings, services, workers, counters, table);
     }
 

@@ -7,6 +7,7 @@ import akkord.protocol.door.kafka.setting.SettingContext;
 import akkord.protocol.door.kafka.share.ShareContext;
 import akkord.protocol.door.kafka.topic.TopicContext;
 import akkord.protocol.door.kafka.transaction.TransactionContext;
+import akkord.protocol.quota.QuotaLedger;
 
 /** What the Kafka door needs of the node it belongs to; each kind of request sees its own part. */
 public interface KafkaDoorContext
@@ -20,4 +21,9 @@ public interface KafkaDoorContext
 
     /** Of the program, for the page a browser gets. */
     String version();
+
+    /** Asked once; the node's other doors count in the same one. */
+    default QuotaLedger quotas() {
+        return QuotaLedger.NONE;
+    }
 }

@@ -47,6 +47,7 @@ public final class Call {
     private final AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
     private final AtomicBoolean freed = new AtomicBoolean();
     private volatile boolean abandoned;
+    private @Nullable ThrottledCall throttled;
     private boolean bytesReleased;
     private @Nullable Runnable onHurry;
 
@@ -243,6 +244,16 @@ public final class Call {
 
     int elements() {
         return elements;
+    }
+
+    void throttle(@Nullable ThrottledCall by) {
+        throttled = by;
+    }
+
+    /** Null where no quota can apply. */
+    @Nullable
+    ThrottledCall throttled() {
+        return throttled;
     }
 
     int frameBytes() {

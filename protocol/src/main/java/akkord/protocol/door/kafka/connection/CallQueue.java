@@ -120,7 +120,9 @@ final class CallQueue {
         }
         if (!(outcome instanceof Outcome.Answer answer)) return false;
         try {
-            regionBytesUnsent += encoder.write(channel, call, answer, !unsentOfAll.isFull());
+            ThrottledCall throttled = call.throttled();
+            regionBytesUnsent += encoder.write(
+                    channel, call, throttled == null ? answer : throttled.conclude(answer), !unsentOfAll.isFull());
             return true;
         } catch (IOException | RuntimeException | OutOfMemoryError fault) {
             call.freeAnswer();

@@ -34,6 +34,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final ConnectionSettings settings;
     private final Services services;
     private final Liveness liveness;
+    private final Mute mute;
     private final FrameReader frames;
     private final Channel channel;
     private final Login login;
@@ -56,6 +57,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             Login login) {
         this.login = login;
         this.settings = settings;
+        this.mute = new Mute(channel, this::scheduleDrain);
         this.liveness = new Liveness(settings);
         this.room = memory.partialRequests().share(this::scheduleDrain);
         this.services = services;
@@ -77,7 +79,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return !liveness.isEnding()
                 && !login.isChecking()
                 && !frames.awaitsRoom()
-                && (inputEnded || calls.isWithinBounds());
+                && (inputEnded || (!mute.isOn() && calls.isWithinBounds()));
     }
 
     @Override
@@ -140,6 +142,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             return;
         }
         Call call = new Call(this, kind, frame, decoded);
+        call.throttle(ThrottledCall.of(services.quotas(), call, decoded.body()));
         calls.add(call);
         services.counters().requests().increment();
         dispatch(kind, call, decoded);
@@ -159,11 +162,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     private static void handle(RequestRow kind, Call call, RequestDecoder.Decoded decoded) {
         try {
-            kind.handle(call, decoded.body());
+            ThrottledCall throttled = call.throttled();
+            if (throttled == null) kind.handle(call, decoded.body());
+            else throttled.handle(decoded.body(), () -> kind.handle(call, decoded.body()));
         } catch (RuntimeException | OutOfMemoryError fault) {
             LOG.error("a {} request could not be handled", kind.key().name, fault);
             call.fail(fault);
         }
+    }
+
+    /** Takes no request for so long. */
+    void mute(long nanos) {
+        mute.atLeastFor(nanos);
     }
 
     void hurryBefore(Call later) {
@@ -297,6 +307,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     public void channelInactive(ChannelHandlerContext ignored) {
         // Records sent without acks: nobody else would send them again.
         inputEnded = true;
+        mute.lift();
         try {
             frames.deliver();
         } finally {

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -127,6 +128,12 @@ public final class Listener {
     private void accept(Channel channel, ListenerSecurity security, @Nullable ChannelTls tls) {
         EventLoops.carriesWork(channel.eventLoop());
         InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        OptionalLong delayNanos = services.quotas().connect(address);
+        if (delayNanos.isEmpty()) {
+            LOG.info("refusing a Kafka connection of {}: it is above the quota on new connections", address);
+            channel.close();
+            return;
+        }
         Admission admission = new Admission(limits, address, security.secret().isPresent());
         if (closing || !admission.enter()) {
             LOG.info("refusing a Kafka connection of {}: {} connections are open", address, limits.total());
@@ -136,6 +143,7 @@ public final class Listener {
         FrameAllocator allocator = new FrameAllocator();
         Login login = login(channel, address, security, admission);
         Connection connection = new Connection(settings.connection(), services, memory, channel, allocator, login);
+        connection.mute(delayNanos.getAsLong());
         connections.add(connection);
         channel.closeFuture().addListener(ended -> {
             admission.leave();

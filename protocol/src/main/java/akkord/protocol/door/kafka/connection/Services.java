@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.connection;
 
+import akkord.protocol.quota.QuotaLedger;
 import java.util.concurrent.Executor;
 
 /**
@@ -7,4 +8,9 @@ import java.util.concurrent.Executor;
  *
  * @param workers for requests that may block; rejects when too many wait
  */
-public record Services(RequestKinds kinds, Executor workers, Page page, TransferCounters counters) {}
+public record Services(RequestKinds kinds, Executor workers, Page page, TransferCounters counters, QuotaLedger quotas) {
+    /** Without quotas. */
+    public Services(RequestKinds kinds, Executor workers, Page page, TransferCounters counters) {
+        this(kinds, workers, page, counters, QuotaLedger.NONE);
+    }
+}

@@ -1,0 +1,140 @@
+package akkord.protocol.quota;
+
+import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.ClientQuota;
+import akkord.protocol.security.QuotaEntity;
+import akkord.protocol.security.QuotaKind;
+import com.google.common.base.Suppliers;
+import com.google.common.cache.CacheBuilder;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the clients of one node have used of their quotas, at all doors together. Any thread; never waits. */
+public final class QuotaLedger {
+    /** Of a door that nobody has quotas at. */
+    public static final QuotaLedger NONE =
+            new QuotaLedger(() -> MetadataImage.EMPTY, () -> BrokerSettings.DEFAULTS, 0, () -> 0);
+
+    private static final double NANOS_PER_PERCENT = 1e7;
+    /** Of an account and its bucket, without the names. */
+    private static final int ACCOUNT_BYTES = 250;
+
+    private final Supplier<MetadataImage> image;
+    private final Supplier<BrokerSettings> settings;
+    private final LongSupplier clockNanos;
+    private final Supplier<ConcurrentMap<Account, TokenBucket>> buckets;
+    private final TokenBucket allConnections;
+    private final long windowNanos;
+    private final double burstSeconds;
+    private final double mutationBurstSeconds;
+
+    private record Account(QuotaKind kind, QuotaEntity holder) {}
+
+    /**
+     * @param image as it is at the moment
+     * @param memoryBytesMax clients choose their ids freely: beyond this the accounts that were not used for longest are forgotten
+     */
+    public QuotaLedger(
+            Supplier<MetadataImage> image,
+            Supplier<BrokerSettings> settings,
+            long memoryBytesMax,
+            LongSupplier clockNanos) {
+        this.image = image;
+        this.settings = settings;
+        this.clockNanos = clockNanos;
+        BrokerSettings broker = settings.get();
+        int windowSeconds = broker.integer("quota.window.size.seconds");
+        windowNanos = TimeUnit.SECONDS.toNanos(windowSeconds);
+        // the newest of Kafka's windows has only just begun
+        burstSeconds = (double) windowSeconds * Math.max(1, broker.integer("quota.window.num") - 1);
+        mutationBurstSeconds = (double) broker.integer("controller.quota.window.size.seconds")
+                * broker.integer("controller.quota.window.num");
+        allConnections = new TokenBucket(windowSeconds, clockNanos.getAsLong());
+        buckets = Suppliers.memoize(() -> CacheBuilder.newBuilder()
+                .maximumWeight(memoryBytesMax)
+                .weigher((Account account, TokenBucket bucket) ->
+                        ACCOUNT_BYTES + 2 * account.holder().toString().length())
+                .<Account, TokenBucket>build()
+                .asMap());
+    }
+
+    /** Whether anything has to be measured for this caller: not for nodes, and not in a cluster without quotas. */
+    public boolean concerns(Caller caller) {
+        return !quotas().isEmpty() && !caller.node();
+    }
+
+    /**
+     * Counts what a client has used.
+     *
+     * @param amount bytes, partitions, or nanoseconds of a thread, as the kind has it; 0 only asks
+     * @return how long the client has to pause now, in nanoseconds
+     */
+    public long use(Caller caller, String clientId, QuotaKind kind, long amount) {
+        QuotaShare share = share(caller, clientId, kind);
+        if (share == null) return 0;
+        long now = clockNanos.getAsLong();
+        TokenBucket bucket = bucket(kind, share, now);
+        if (kind != QuotaKind.REQUEST_PERCENTAGE) return bucket.use((double) amount, share.limit(), now);
+        // KIP-124: one pause of the collector must not silence a client for minutes
+        return Math.min(windowNanos, bucket.use(amount / NANOS_PER_PERCENT, share.limit(), now));
+    }
+
+    /** The most that one fetch should bring, so that its pause stays below the time-outs of clients. */
+    public int fetchBytesMax(Caller caller, String clientId) {
+        QuotaShare share = share(caller, clientId, QuotaKind.CONSUMER_BYTE_RATE);
+        return share == null ? Integer.MAX_VALUE : (int) Math.max(1, share.limit() * burstSeconds);
+    }
+
+    /**
+     * Counts a new connection against the quota of its address and against {@code max.connection.creation.rate} (KIP-612).
+     *
+     * @return how long it waits before it is read, in nanoseconds; empty: it is too far above one of them, and it is closed
+     */
+    public OptionalLong connect(InetAddress address) {
+        long now = clockNanos.getAsLong();
+        QuotaShare share = QuotaShare.ofAddress(quotas(), address);
+        OptionalLong own = share == null
+                ? OptionalLong.of(0)
+                : bucket(QuotaKind.CONNECTION_CREATION_RATE, share, now).useWithin(windowNanos, 1, share.limit(), now);
+        int ofAll = settings.get().integer("max.connection.creation.rate");
+        if (own.isEmpty() || ofAll == Integer.MAX_VALUE) return own;
+        // at least one a second, as in Kafka: else nobody could come to raise it again
+        OptionalLong all =
+                allConnections.useWithin(TimeUnit.SECONDS.toNanos((long) burstSeconds), 1, Math.max(1, ofAll), now);
+        return all.isEmpty() ? all : OptionalLong.of(Math.max(own.getAsLong(), all.getAsLong()));
+    }
+
+    public PartitionCounts partitionCounts() {
+        return new PartitionCounts(image.get(), settings.get());
+    }
+
+    private Map<QuotaEntity, ClientQuota> quotas() {
+        return image.get().security().quotas();
+    }
+
+    private @Nullable QuotaShare share(Caller caller, String clientId, QuotaKind kind) {
+        return concerns(caller) ? QuotaShare.ofClient(quotas(), kind, caller.name(), clientId) : null;
+    }
+
+    private TokenBucket bucket(QuotaKind kind, QuotaShare share, long nowNanos) {
+        Account account = new Account(kind, share.sharedBy());
+        // without the lock that computing takes
+        TokenBucket known = buckets.get().get(account);
+        if (known != null) return known;
+        double seconds =
+                switch (kind) {
+                    case CONTROLLER_MUTATION_RATE -> mutationBurstSeconds;
+                    case CONNECTION_CREATION_RATE -> (double) TimeUnit.NANOSECONDS.toSeconds(windowNanos);
+                    case PRODUCER_BYTE_RATE, CONSUMER_BYTE_RATE, REQUEST_PERCENTAGE -> burstSeconds;
+                };
+        return buckets.get().computeIfAbsent(account, unknown -> new TokenBucket(seconds, nowNanos));
+    }
+}
