@@ -14,6 +14,7 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
+import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.node.NodeStop.Step;
@@ -52,6 +53,7 @@ final class KafkaPort {
             TransactionAccess transactions,
             BrokerSettings settings,
             LogFolders logFolders,
+            QuotaLedger quotas,
             Supplier<JournalQuorum> journal)
             implements KafkaDoorContext {
 

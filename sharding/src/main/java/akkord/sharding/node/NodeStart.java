@@ -19,12 +19,15 @@ import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.door.grpc.DoorContext;
 import akkord.protocol.door.grpc.GrpcDoor;
 import akkord.protocol.door.grpc.OpenDoor;
+import akkord.protocol.door.grpc.access.DoorSecurity;
 import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.quota.QuotaLedger;
+import akkord.protocol.security.authorization.AclAuthorizer;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.balance.BalanceContext;
@@ -198,6 +201,8 @@ final class NodeStart {
                 control.link(),
                 events,
                 new JournalPeers(actors)::addressOf);
+        QuotaLedger quotas = new QuotaLedger(
+                cache::image, live::now, effective.getBytes("akkord.quotas.memory-max"), System::nanoTime);
         DoorContext inside = new DoorContext(
                 settings.nodeId(),
                 partitions.local(),
@@ -210,7 +215,8 @@ final class NodeStart {
                 live,
                 logs.join(),
                 Version.TEXT,
-                BalancerHost.start(actors, balance));
+                BalancerHost.start(actors, balance),
+                new DoorSecurity(security.grpc(), AclAuthorizer.of(broker, cache), quotas));
         CompletableFuture<GrpcDoor> grpc = CompletableFuture.supplyAsync(
                 () -> GrpcDoor.prepare(actors, inside, settings.host(), addresses.grpcPort()), BESIDE);
         groups.deadLetters(grpc.thenApply(GrpcDoor::deadLetters));
@@ -228,6 +234,7 @@ final class NodeStart {
                                 transactions.access(),
                                 broker,
                                 logs.join(),
+                                quotas,
                                 control.quorum()::latest)),
                 BESIDE);
         steps.awaitJoined(joined);

@@ -1,9 +1,12 @@
 package akkord.protocol.door.grpc;
 
+import akka.actor.typed.ActorSystem;
 import akkord.protocol.balance.BalanceAccess;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
+import akkord.protocol.door.grpc.access.DoorSecurity;
+import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
@@ -25,9 +28,10 @@ public record DoorContext(
         LiveSettings settings,
         LogFolders folders,
         String version,
-        BalanceAccess balance) {
+        BalanceAccess balance,
+        DoorSecurity security) {
 
-    /** Of a node without a balancer. */
+    /** Of a node without a balancer, TLS, credentials, ACLs and quotas. */
     public DoorContext(
             int nodeId,
             LocalPartitions partitions,
@@ -52,7 +56,12 @@ public record DoorContext(
                 settings,
                 folders,
                 version,
-                BalanceAccess.NONE);
+                BalanceAccess.NONE,
+                DoorSecurity.OPEN);
+    }
+
+    PeerPorts peers(ActorSystem<?> system) {
+        return new PeerPorts(system, security);
     }
 
     /** The node's settings as they are now. */

@@ -19,6 +19,8 @@ record DoorSettings(
         Duration fetchWaitMax,
         int batchDecompressedBytesMax,
         Duration answerSlack,
+        Duration recheckInterval,
+        Duration quotaWaitMax,
         Duration unbindDeadline) {
 
     static DoorSettings from(Config root) {
@@ -38,6 +40,8 @@ record DoorSettings(
                 grpc.getDuration("fetch-wait-max"),
                 bytes(grpc, "batch-decompressed-size-max"),
                 grpc.getDuration("answer-slack"),
+                grpc.getDuration("recheck-interval"),
+                grpc.getDuration("quota-wait-max"),
                 grpc.getDuration("unbind-deadline"));
     }
 

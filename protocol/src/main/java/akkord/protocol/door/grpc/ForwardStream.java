@@ -9,6 +9,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.ProducerClient;
@@ -35,10 +36,9 @@ final class ForwardStream {
         this.requests = requests;
     }
 
-    static ForwardStream open(ActorSystem<?> system, NodeImage node, int waitingMax) {
-        GrpcClientSettings settings = GrpcClientSettings.connectToServiceAt(node.host(), node.grpcPort(), system)
-                .withTls(false)
-                .withChannelBuilderOverrides(KeptAlive::channel);
+    static ForwardStream open(PeerPorts peers, NodeImage node, int waitingMax) {
+        ActorSystem<?> system = peers.system();
+        GrpcClientSettings settings = peers.of(node);
         ProducerClient client = ProducerClient.create(settings, system);
         var queue = Source.<ProduceRequest>queue(waitingMax).preMaterialize(system);
         ForwardStream stream = new ForwardStream(node, client, queue.first());

@@ -1,39 +1,46 @@
 package akkord.protocol.door.grpc;
 
 import akka.actor.typed.ActorSystem;
-import akka.http.javadsl.Http;
-import akka.http.javadsl.ServerBuilder;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
-import akka.japi.function.Function;
 import akka.stream.javadsl.TLSPlacebo;
+import akkord.protocol.door.grpc.access.PortAccess;
+import akkord.protocol.door.grpc.port.HttpPort;
+import akkord.protocol.door.grpc.rights.MethodRights;
 import akkord.protocol.share.DeadLetters;
 import com.typesafe.config.Config;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** The node's gRPC port: HTTP/2 without TLS, with prior knowledge. */
+/** The node's gRPC port: HTTP/2 and HTTP/1.1, with TLS or without. */
 public final class GrpcDoor {
 
     private static final String AKKA_HTTP_SERVER = "akka.http.server";
 
     private final DoorSettings settings;
     private final HealthService health;
-    private final ServerBuilder server;
+    private final HttpPort server;
     private final PortPage page;
-    private final Function<HttpRequest, CompletionStage<HttpResponse>> services;
+    private final GuardedRequests requests;
     private final DeadLetters letters;
+    private final String host;
+    private final int port;
 
     private GrpcDoor(ActorSystem<?> system, DoorContext context, String host, int port) {
+        this.host = host;
+        this.port = port;
         settings = DoorSettings.from(system.settings().config());
         page = new PortPage(system, settings.refusedDrainBytesMax());
-        health = GrpcServices.health();
-        GrpcServices.Services made = GrpcServices.create(system, context, settings, health);
-        services = made.handler();
+        GrpcServices.Services made = GrpcServices.create(system, context, settings);
+        health = made.health();
         letters = made.letters();
-        server = Http.get(system)
-                .newServerAt(host, port)
-                .withSettings(serverSettings(system.settings().config()));
+        requests = new GuardedRequests(system, context, settings, made);
+        server = new HttpPort(
+                system.classicSystem(),
+                serverSettings(system.settings().config()),
+                context.security().protection());
     }
 
     /**
@@ -42,7 +49,7 @@ public final class GrpcDoor {
      */
     public static void preload() {
         TLSPlacebo.getInstance();
-        GrpcServices.health();
+        MethodRights.rows();
     }
 
     /**
@@ -59,6 +66,11 @@ public final class GrpcDoor {
         return letters;
     }
 
+    /** For whatever else is served on this port. */
+    public PortAccess access() {
+        return requests;
+    }
+
     /** Makes the services and opens the door. */
     public static CompletionStage<OpenDoor> bind(ActorSystem<?> system, DoorContext context, String host, int port) {
         return prepare(system, context, host, port).open();
@@ -70,8 +82,16 @@ public final class GrpcDoor {
      * @return fails with the cause when the address cannot be bound
      */
     public CompletionStage<OpenDoor> open() {
-        return server.bind(new GuardedRequests(services, settings, page))
-                .thenApply(binding -> new OpenDoor(binding, health, settings.unbindDeadline()));
+        return open(request -> CompletableFuture.completedFuture(page.answer(request)));
+    }
+
+    /** @param plainHttp gets what is not gRPC, and has it authenticated by {@link #access} */
+    public CompletionStage<OpenDoor> open(Function<HttpRequest, CompletionStage<HttpResponse>> plainHttp) {
+        return server.bind(
+                        host,
+                        port,
+                        request -> PortPage.isForIt(request) ? plainHttp.apply(request) : requests.serve(request))
+                .thenApply(binding -> new OpenDoor(binding, server, health, settings.unbindDeadline()));
     }
 
     static ServerSettings serverSettings(Config root) {

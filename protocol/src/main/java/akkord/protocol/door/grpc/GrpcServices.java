@@ -3,9 +3,7 @@ package akkord.protocol.door.grpc;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
-import akka.grpc.Trailers;
 import akka.grpc.javadsl.ServerReflection;
-import akka.grpc.javadsl.ServiceHandler;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.function.Function;
@@ -25,6 +23,7 @@ import akkord.protocol.door.grpc.feature.FeaturesService;
 import akkord.protocol.door.grpc.query.QueryContext;
 import akkord.protocol.door.grpc.query.QueryService;
 import akkord.protocol.door.grpc.query.QuerySettings;
+import akkord.protocol.door.grpc.security.SecurityService;
 import akkord.protocol.door.grpc.transaction.OpenTransactions;
 import akkord.protocol.door.grpc.transaction.TransactionsContext;
 import akkord.protocol.door.grpc.transaction.TransactionsService;
@@ -56,16 +55,20 @@ import akkord.protocol.grpc.v1.ProducerHandlerFactory;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryClient;
 import akkord.protocol.grpc.v1.QueryHandlerFactory;
+import akkord.protocol.grpc.v1.Security;
+import akkord.protocol.grpc.v1.SecurityHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
+import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.ShareOffsets;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The table of every service the door offers. */
 final class GrpcServices {
@@ -75,71 +78,96 @@ final class GrpcServices {
 
     private GrpcServices() {}
 
-    static HealthService health() {
-        return new HealthService(Set.of(
-                Topics.name,
-                Producer.name,
-                Fetch.name,
-                Query.name,
-                Groups.name,
-                Consumer.name,
-                Transactions.name,
-                Balance.name,
-                Features.name,
-                Backups.name,
-                Cluster.name));
-    }
-
     /** @param letters writes dead letters with the same fetch and produce that clients are served with */
-    record Services(Function<HttpRequest, CompletionStage<HttpResponse>> handler, DeadLetters letters) {}
+    record Services(
+            List<ServiceRow<?>> rows,
+            Function<HttpRequest, CompletionStage<HttpResponse>> reflection,
+            HealthService health,
+            DeadLetters letters) {}
 
-    static Services create(ActorSystem<?> system, DoorContext context, DoorSettings settings, HealthService health) {
-        akka.japi.Function<akka.actor.ActorSystem, akka.japi.Function<Throwable, Trailers>> failures =
-                ignored -> GrpcStatuses::trailers;
+    /** Each method of these needs a row in {@code MethodRights}. */
+    static Services create(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
         TopicCreation creation = new TopicCreation(system, context, settings);
         RemoteFetch everywhere = everywhere(system, context, settings);
         Fetch fetch = fetch(everywhere::fetch, everywhere::fetchStream);
         ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, everywhere.forMembers()));
         ProduceCall produce = new ProduceCall(system, context, settings, creation);
         GroupsService groups = new GroupsService(context);
-        var handler = ServiceHandler.concatOrNotFound(
-                ProducerHandlerFactory.create(producer(produce, settings), failures, system),
-                PeersHandlerFactory.create(peers(produce, settings), failures, system),
-                FetchHandlerFactory.create(fetch, failures, system),
-                QueryHandlerFactory.create(queries(system, context), failures, system),
-                TopicsHandlerFactory.create(new TopicsService(context, creation), failures, system),
-                GroupsHandlerFactory.create(groups, failures, system),
-                TransactionsHandlerFactory.create(transactions(system, context, groups), failures, system),
-                ConsumerHandlerFactory.create(consumer, failures, system),
-                ClusterHandlerFactory.create(new ClusterService(context), failures, system),
-                FeaturesHandlerFactory.create(
-                        new FeaturesService(context.metadata(), context.controller()), failures, system),
-                BackupsHandlerFactory.create(backups(system, context), failures, system),
-                BalanceHandlerFactory.create(
-                        new BalanceService(
-                                context.metadata(),
-                                context.controller(),
-                                context.balance(),
-                                context.settings().file()),
-                        failures,
-                        system),
-                HealthHandlerFactory.create(health, failures, system),
-                ServerReflection.create(
-                        List.of(
-                                Producer.description,
-                                Fetch.description,
-                                Query.description,
-                                Topics.description,
-                                Groups.description,
-                                Transactions.description,
-                                Consumer.description,
-                                Cluster.description,
-                                Balance.description,
-                                Features.description,
-                                Backups.description,
-                                Health.description),
-                        system));
-        return new Services(handler, new DeadLetterCopy(letters(system, context, fetch, produce, creation)));
+        List<ServiceRow<?>> rows = new ArrayList<>(List.of(
+                new ServiceRow<>(
+                        Producer.description,
+                        Producer.class,
+                        producer(produce, settings),
+                        ProducerHandlerFactory::create),
+                new ServiceRow<>(Fetch.description, Fetch.class, fetch, FetchHandlerFactory::create),
+                new ServiceRow<>(Query.description, Query.class, queries(system, context), QueryHandlerFactory::create),
+                new ServiceRow<>(
+                        Topics.description,
+                        Topics.class,
+                        new TopicsService(context, creation),
+                        TopicsHandlerFactory::create),
+                new ServiceRow<>(Groups.description, Groups.class, groups, GroupsHandlerFactory::create),
+                new ServiceRow<>(
+                        Transactions.description,
+                        Transactions.class,
+                        transactions(system, context, groups),
+                        TransactionsHandlerFactory::create),
+                new ServiceRow<>(Consumer.description, Consumer.class, consumer, ConsumerHandlerFactory::create),
+                new ServiceRow<>(
+                        Security.description,
+                        Security.class,
+                        security(system, context, settings),
+                        SecurityHandlerFactory::create),
+                new ServiceRow<>(
+                        Features.description,
+                        Features.class,
+                        new FeaturesService(context.metadata(), context.controller()),
+                        FeaturesHandlerFactory::create),
+                new ServiceRow<>(
+                        Backups.description, Backups.class, backups(system, context), BackupsHandlerFactory::create),
+                new ServiceRow<>(Balance.description, Balance.class, balance(context), BalanceHandlerFactory::create),
+                new ServiceRow<>(
+                        Cluster.description,
+                        Cluster.class,
+                        new ClusterService(context),
+                        ClusterHandlerFactory::create)));
+        HealthService health = new HealthService(
+                rows.stream().map(row -> row.description().name()).collect(Collectors.toSet()));
+        rows.add(new ServiceRow<>(Health.description, Health.class, health, HealthHandlerFactory::create));
+        var reflection = ServerReflection.create(
+                rows.stream().map(ServiceRow::description).toList(), system);
+        // not shown to clients
+        rows.add(new ServiceRow<>(
+                Peers.description, Peers.class, peers(produce, settings), PeersHandlerFactory::create));
+        return new Services(
+                List.copyOf(rows),
+                reflection,
+                health,
+                new DeadLetterCopy(letters(system, context, fetch, produce, creation)));
+    }
+
+    private static Backups backups(ActorSystem<?> system, DoorContext context) {
+        TopicConfigs configs = new TopicConfigs(context.settings());
+        return new BackupsService(
+                system,
+                new BackupContext(
+                        context.nodeId(),
+                        context.metadata(),
+                        context.controller(),
+                        context.partitions(),
+                        new LocalLeaders(context),
+                        context.groups(),
+                        new ShareOffsets(context::groups, context::shares),
+                        context.transactions(),
+                        topic -> configs.of(topic).cleanupPolicy().compacts()));
+    }
+
+    private static Balance balance(DoorContext context) {
+        return new BalanceService(
+                context.metadata(),
+                context.controller(),
+                context.balance(),
+                context.settings().file());
     }
 
     private static DeadLetterContext letters(
@@ -167,23 +195,18 @@ final class GrpcServices {
                 position -> groups.toCommit(position.getTopic(), position.getPartition(), position.getOffset()),
                 settings);
         return new TransactionsService(
-                inside, new OpenTransactions(system, new LocalLeaders(context), context.transactions()));
+                inside, new OpenTransactions(context.peers(system), new LocalLeaders(context), context.transactions()));
     }
 
-    private static Backups backups(ActorSystem<?> system, DoorContext context) {
-        TopicConfigs configs = new TopicConfigs(context.settings());
-        return new BackupsService(
-                system,
-                new BackupContext(
-                        context.nodeId(),
-                        context.metadata(),
+    private static Security security(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
+        return new SecurityService(
+                new SecurityAdmin(
                         context.controller(),
-                        context.partitions(),
-                        new LocalLeaders(context),
-                        context.groups(),
-                        new ShareOffsets(context::groups, context::shares),
-                        context.transactions(),
-                        topic -> configs.of(topic).cleanupPolicy().compacts()));
+                        context.metadata(),
+                        context.security().authorizer(),
+                        settings.topicServesWithin()),
+                context.metadata(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")));
     }
 
     private static GroupConfigs groups(DoorContext context) {
@@ -205,7 +228,7 @@ final class GrpcServices {
 
     private static Query queries(ActorSystem<?> system, DoorContext context) {
         PeerClients<QueryClient> peers = new PeerClients<>(
-                system, QueryClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE)
+                context.peers(system), QueryClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE)
                         .flowControlWindow(QUERY_WINDOW_BYTES));
         return new QueryService(new QueryContext(
                 new LocalLeaders(context),
@@ -243,7 +266,7 @@ final class GrpcServices {
         FetchCall fetch = new FetchCall(reads, settings.fetchWaitMax());
         FetchStreamCall stream = new FetchStreamCall(reads);
         Fetch here = fetch(fetch::fetch, stream::fetchStream);
-        return new RemoteFetch(system, new LocalLeaders(context), here);
+        return new RemoteFetch(context.peers(system), new LocalLeaders(context), here);
     }
 
     private static Fetch fetch(

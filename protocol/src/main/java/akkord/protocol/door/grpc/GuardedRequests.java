@@ -1,54 +1,136 @@
 package akkord.protocol.door.grpc;
 
+import akka.actor.typed.ActorSystem;
+import akka.grpc.javadsl.GrpcExceptionHandler;
+import akka.grpc.javadsl.GrpcMarshalling;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
 import akka.japi.function.Function;
 import akka.util.ByteString;
+import akkord.protocol.door.grpc.access.CallerServices;
+import akkord.protocol.door.grpc.access.DoorSecurity;
+import akkord.protocol.door.grpc.access.GuardContext;
+import akkord.protocol.door.grpc.access.GuardedServices;
+import akkord.protocol.door.grpc.access.Logins;
+import akkord.protocol.door.grpc.access.PortAccess;
+import akkord.protocol.door.grpc.rights.MethodRights;
+import akkord.protocol.door.grpc.rights.MethodRow;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Puts a {@link FrameGuard} in front of every request, since Akka gRPC bounds neither messages nor gzip. */
-final class GuardedRequests implements Function<HttpRequest, CompletionStage<HttpResponse>> {
-
-    private static final long serialVersionUID = 1L;
+/**
+ * The way of a gRPC request to its service: credentials first, before a message is read; then a {@link FrameGuard}, since Akka gRPC
+ * bounds neither messages nor gzip.
+ */
+final class GuardedRequests implements PortAccess {
     private static final String ENCODING = "grpc-encoding";
+    /** For the methods that take no credentials. */
+    private static final int STRANGERS_MESSAGE_BYTES_MAX = 4096;
 
-    private final transient Function<HttpRequest, CompletionStage<HttpResponse>> services;
-    private final int messageBytesMax;
-    private final long drainBytesMax;
-    private final transient PortPage page;
+    private final ActorSystem<?> system;
+    private final DoorSettings settings;
+    private final Logins logins;
+    private final GrpcServices.Services services;
+    private final GuardedServices guarded;
+    private final Map<String, ServiceRow<?>> byName = new HashMap<>();
 
-    GuardedRequests(
-            Function<HttpRequest, CompletionStage<HttpResponse>> services, DoorSettings settings, PortPage page) {
+    GuardedRequests(ActorSystem<?> system, DoorContext context, DoorSettings settings, GrpcServices.Services services) {
+        this.system = system;
+        this.settings = settings;
         this.services = services;
-        this.page = page;
-        this.messageBytesMax = settings.messageBytesMax();
-        this.drainBytesMax = settings.refusedDrainBytesMax();
+        DoorSecurity security = context.security();
+        logins = new Logins(security, context.metadata(), system.executionContext());
+        services.rows().forEach(row -> byName.put(row.description().name(), row));
+        guarded = new GuardedServices(
+                services.rows().stream().map(ServiceRow::unguarded).toList(),
+                MethodRights.rows(),
+                new GuardContext(
+                        security.authorizer(),
+                        security.quotas(),
+                        context.metadata(),
+                        system.executionContext(),
+                        settings.recheckInterval(),
+                        settings.quotaWaitMax()));
     }
 
     @Override
-    public CompletionStage<HttpResponse> apply(HttpRequest request) throws Exception {
-        if (PortPage.isForIt(request)) return CompletableFuture.completedFuture(page.answer(request));
-        String encoding = request.getHeader(ENCODING).map(HttpHeader::value).orElse("identity");
-        return services.apply(request.removeHeader(ENCODING).transformEntityDataBytes(guard(encoding)));
+    public CompletionStage<CallerServices> authenticate(HttpRequest request) {
+        return logins.of(request).thenApply(guarded::of);
     }
 
-    private FrameGuardStage guard(String encoding) {
+    @Override
+    public List<String> schemes() {
+        return logins.schemes();
+    }
+
+    @Override
+    public boolean isEncrypted() {
+        return logins.isEncrypted();
+    }
+
+    @Override
+    public boolean isServing() {
+        return services.health().isServing();
+    }
+
+    CompletionStage<HttpResponse> serve(HttpRequest request) {
+        String method = String.join("/", request.getUri().pathSegments());
+        MethodRow row = MethodRights.rows().get(method);
+        if (row == null)
+            return refuse(
+                    request,
+                    Status.UNIMPLEMENTED
+                            .withDescription("there is no such call")
+                            .asRuntimeException());
+        if (row.audience() == MethodRow.Audience.ANYBODY)
+            return serve(request, method, guarded.of(Logins.anonymous(request)), STRANGERS_MESSAGE_BYTES_MAX);
+        return authenticate(request)
+                .handle((caller, refused) -> refused == null
+                        ? serve(request, method, caller, settings.messageBytesMax())
+                        : refuse(request, refused))
+                .thenCompose(response -> response);
+    }
+
+    private CompletionStage<HttpResponse> serve(
+            HttpRequest request, String method, CallerServices caller, int messageBytesMax) {
+        ServiceRow<?> service = byName.get(method.substring(0, method.indexOf('/')));
+        Function<HttpRequest, CompletionStage<HttpResponse>> handler =
+                service == null ? services.reflection() : service.handler(caller, system);
+        String encoding = request.getHeader(ENCODING).map(HttpHeader::value).orElse("identity");
+        try {
+            return handler.apply(
+                    request.removeHeader(ENCODING).transformEntityDataBytes(guard(encoding, messageBytesMax)));
+        } catch (Exception fault) {
+            return CompletableFuture.failedFuture(fault);
+        }
+    }
+
+    private CompletionStage<HttpResponse> refuse(HttpRequest request, Throwable why) {
+        request.entity().withSizeLimit(settings.refusedDrainBytesMax()).discardBytes(system);
+        return GrpcMarshalling.<HttpResponse>negotiated(
+                        request.removeHeader(ENCODING),
+                        (reader, writer) -> CompletableFuture.completedFuture(
+                                GrpcExceptionHandler.standard(why, ignored -> GrpcStatuses::trailers, writer, system)))
+                .orElseGet(() -> CompletableFuture.completedFuture(
+                        HttpResponse.create().withStatus(StatusCodes.UNSUPPORTED_MEDIA_TYPE)));
+    }
+
+    private FrameGuardStage guard(String encoding, int messageBytesMax) {
         boolean isGzip = encoding.equals("gzip");
         boolean isKnown = isGzip || encoding.equals("identity");
         return new FrameGuardStage(
-                () -> isKnown ? new FrameGuard(messageBytesMax, isGzip) : bytes -> refuse(encoding), drainBytesMax);
+                () -> isKnown ? new FrameGuard(messageBytesMax, isGzip) : bytes -> refuseEncoding(encoding),
+                settings.refusedDrainBytesMax());
     }
 
-    private static ByteString refuse(String encoding) {
-        throw unknown(encoding);
-    }
-
-    private static StatusRuntimeException unknown(String encoding) {
-        return Status.UNIMPLEMENTED
+    private static ByteString refuseEncoding(String encoding) {
+        throw Status.UNIMPLEMENTED
                 .withDescription("grpc-encoding \"" + encoding + "\" is not known here: gzip or identity")
                 .asRuntimeException();
     }

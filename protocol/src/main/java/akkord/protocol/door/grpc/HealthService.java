@@ -23,6 +23,10 @@ final class HealthService implements Health {
         this.services = services;
     }
 
+    boolean isServing() {
+        return !stopping.isDone();
+    }
+
     /** From now on the node does not serve. */
     void stop() {
         stopping.complete(null);

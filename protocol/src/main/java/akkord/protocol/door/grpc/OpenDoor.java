@@ -1,6 +1,7 @@
 package akkord.protocol.door.grpc;
 
-import akka.http.javadsl.ServerBinding;
+import akka.stream.javadsl.Tcp.ServerBinding;
+import akkord.protocol.door.grpc.port.HttpPort;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -8,11 +9,13 @@ import java.util.concurrent.CompletionStage;
 public final class OpenDoor {
 
     private final ServerBinding binding;
+    private final HttpPort connections;
     private final HealthService health;
     private final Duration deadline;
 
-    OpenDoor(ServerBinding binding, HealthService health, Duration deadline) {
+    OpenDoor(ServerBinding binding, HttpPort connections, HealthService health, Duration deadline) {
         this.binding = binding;
+        this.connections = connections;
         this.health = health;
         this.deadline = deadline;
     }
@@ -29,7 +32,6 @@ public final class OpenDoor {
 
     /** After {@link #unbind}: waits for the calls in progress, then ends those that are left and all connections. */
     public CompletionStage<Void> drain() {
-        health.stop();
-        return binding.terminate(deadline).thenApply(done -> null);
+        return unbind().thenCompose(unbound -> connections.terminate(deadline)).thenApply(done -> null);
     }
 }

@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc;
 import akka.actor.ClassicActorSystemProvider;
 import akka.grpc.GrpcClientSettings;
 import akka.grpc.javadsl.AkkaGrpcClient;
+import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.metadata.NodeImage;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.function.UnaryOperator;
 /** Connections to the gRPC ports of other nodes, one to each, kept for as long as it is the same process. Any thread. */
 final class PeerClients<C extends AkkaGrpcClient> {
 
-    private final ClassicActorSystemProvider system;
+    private final PeerPorts ports;
     private final BiFunction<GrpcClientSettings, ClassicActorSystemProvider, C> create;
     private final UnaryOperator<NettyChannelBuilder> channel;
     private final Map<Integer, Peer<C>> peers = new HashMap<>();
@@ -22,10 +23,10 @@ final class PeerClients<C extends AkkaGrpcClient> {
 
     /** @param channel what is special about these connections */
     PeerClients(
-            ClassicActorSystemProvider system,
+            PeerPorts ports,
             BiFunction<GrpcClientSettings, ClassicActorSystemProvider, C> create,
             UnaryOperator<NettyChannelBuilder> channel) {
-        this.system = system;
+        this.ports = ports;
         this.create = create;
         this.channel = channel;
     }
@@ -34,10 +35,7 @@ final class PeerClients<C extends AkkaGrpcClient> {
         Peer<C> peer = peers.get(node.id());
         if (peer != null && peer.node().incarnation().equals(node.incarnation())) return peer.client();
         if (peer != null) peer.client().close();
-        GrpcClientSettings settings = GrpcClientSettings.connectToServiceAt(node.host(), node.grpcPort(), system)
-                .withTls(false)
-                .withChannelBuilderOverrides(builder -> channel.apply(KeptAlive.channel(builder)));
-        C client = create.apply(settings, system);
+        C client = create.apply(ports.of(node, channel), ports.system());
         peers.put(node.id(), new Peer<>(node, client));
         return client;
     }

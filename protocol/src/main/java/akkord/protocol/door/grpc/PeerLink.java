@@ -10,6 +10,7 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.PeersClient;
 import akkord.protocol.metadata.NodeImage;
@@ -31,7 +32,7 @@ final class PeerLink {
     /** So many that do not answer at all leave room for the others. */
     static final int PARTITIONS_MAX = 16;
 
-    private final ActorSystem<?> system;
+    private final PeerPorts peers;
     private final NodeImage node;
     private final int waitingMax;
     private final PeersClient client;
@@ -43,12 +44,12 @@ final class PeerLink {
     private @Nullable ForwardStream older;
 
     private PeerLink(
-            ActorSystem<?> system,
+            PeerPorts peers,
             NodeImage node,
             int waitingMax,
             PeersClient client,
             BoundedSourceQueue<PassedBatches> requests) {
-        this.system = system;
+        this.peers = peers;
         this.node = node;
         this.waitingMax = waitingMax;
         this.client = client;
@@ -56,13 +57,12 @@ final class PeerLink {
     }
 
     /** @param waitingMax requests that one partition may have to answer */
-    static PeerLink open(ActorSystem<?> system, NodeImage node, int waitingMax) {
-        GrpcClientSettings settings = GrpcClientSettings.connectToServiceAt(node.host(), node.grpcPort(), system)
-                .withTls(false)
-                .withChannelBuilderOverrides(KeptAlive::channel);
+    static PeerLink open(PeerPorts peers, NodeImage node, int waitingMax) {
+        ActorSystem<?> system = peers.system();
+        GrpcClientSettings settings = peers.of(node);
         PeersClient client = PeersClient.create(settings, system);
         var queue = Source.<PassedBatches>queue(PARTITIONS_MAX * waitingMax).preMaterialize(system);
-        PeerLink link = new PeerLink(system, node, waitingMax, client, queue.first());
+        PeerLink link = new PeerLink(peers, node, waitingMax, client, queue.first());
         client.append(queue.second().mapConcat(PassedBatches::parts))
                 .toMat(Sink.foreach(link::answered), Keep.right())
                 .run(system)
@@ -132,7 +132,7 @@ final class PeerLink {
             waitingFor.clear();
             if (isUnknownThere(failure)) {
                 // it has written nothing of these
-                ForwardStream stream = ForwardStream.open(system, node, waitingMax);
+                ForwardStream stream = ForwardStream.open(peers, node, waitingMax);
                 left.forEach(request -> request.sendBy(stream));
                 older = stream;
                 left.clear();

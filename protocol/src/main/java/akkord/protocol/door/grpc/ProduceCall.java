@@ -61,7 +61,7 @@ final class ProduceCall {
         this.creation = creation;
         this.configs = new TopicConfigs(context.settings());
         this.led = new LocalLeaders(context);
-        this.elsewhere = new RemoteProduce(system, settings);
+        this.elsewhere = new RemoteProduce(context.peers(system), settings);
         this.answering = system.executionContext();
         this.numbered = new NumberedAppends(
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
@@ -105,7 +105,8 @@ final class ProduceCall {
             ProduceRequest request, WritingCall call, @Nullable StreamProducer producer) {
         try {
             Acks acks = check(request);
-            return creation.existingOrNew(request.getTopic())
+            String name = request.getTopic();
+            return (request.getExistingTopic() ? creation.existing(name) : creation.existingOrNew(name))
                     .thenApply(topic -> append(topic, request, acks, call, producer));
         } catch (RefusedException refused) {
             return CompletableFuture.failedFuture(refused);

@@ -11,6 +11,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchClient;
 import akkord.protocol.grpc.v1.FetchRequest;
@@ -42,13 +43,13 @@ final class RemoteFetch {
     /** One node's share of a request. @param leader null: this node */
     private record Part(@Nullable NodeImage leader, Fetch node, FetchRequest request) {}
 
-    RemoteFetch(ActorSystem<?> system, LocalLeaders led, Fetch here) {
-        this.system = system;
+    RemoteFetch(PeerPorts ports, LocalLeaders led, Fetch here) {
+        this.system = ports.system();
         this.led = led;
         this.here = here;
         // what the other one lets out is for it to bound: a client there is given the same
         this.peers = new PeerClients<>(
-                system, FetchClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
+                ports, FetchClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
     }
 
     Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {

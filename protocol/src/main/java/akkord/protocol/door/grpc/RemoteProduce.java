@@ -1,9 +1,9 @@
 package akkord.protocol.door.grpc;
 
-import akka.actor.typed.ActorSystem;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.partition.AppendResult;
@@ -23,14 +23,14 @@ final class RemoteProduce {
     /** Far below what a node takes in one message, so that a large request goes in parts between which others find room. */
     private static final int PART_BYTES_MAX = 256 << 10;
 
-    private final ActorSystem<?> system;
+    private final PeerPorts peers;
     private final int waitingMax;
     private final int partBytesMax;
     private final Duration slack;
     private final Map<Integer, PeerLink> links = new HashMap<>();
 
-    RemoteProduce(ActorSystem<?> system, DoorSettings settings) {
-        this.system = system;
+    RemoteProduce(PeerPorts peers, DoorSettings settings) {
+        this.peers = peers;
         this.waitingMax = settings.produceWaitingMax();
         this.slack = settings.answerSlack();
         this.partBytesMax = Math.min(PART_BYTES_MAX, Math.max(1, settings.messageBytesMax() / 2));
@@ -61,7 +61,7 @@ final class RemoteProduce {
         PeerLink link = links.get(leader.id());
         if (link == null || !link.isTo(leader)) {
             if (link != null) link.close();
-            link = PeerLink.open(system, leader, waitingMax);
+            link = PeerLink.open(peers, leader, waitingMax);
             links.put(leader.id(), link);
         }
         return link;

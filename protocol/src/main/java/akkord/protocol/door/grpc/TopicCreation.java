@@ -47,6 +47,11 @@ final class TopicCreation {
         return orExisting(name, Map.of());
     }
 
+    /** @throws RefusedException there is none */
+    CompletionStage<TopicImage> existing(String name) {
+        return opened(led.topic(name));
+    }
+
     /** A topic of the default size; one that somebody else has just made may have other settings. */
     CompletionStage<TopicImage> orExisting(String name, Map<String, String> config) {
         return create(new NewTopic(name, -1, -1, List.of(), config, false), false)

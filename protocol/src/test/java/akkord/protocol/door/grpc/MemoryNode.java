@@ -8,6 +8,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Source;
+import akkord.protocol.balance.BalanceAccess;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.config.TopicConfigSchema;
@@ -24,6 +25,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.grpc.access.DoorSecurity;
 import akkord.protocol.event.ClusterEvent;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.metadata.MetadataCache;
@@ -35,6 +37,8 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
+import akkord.protocol.security.SecurityChange;
+import akkord.protocol.security.SecurityImage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -69,6 +73,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
     volatile @Nullable RuntimeException breakWith;
 
     private volatile MetadataImage image;
+    private volatile SecurityImage security = SecurityImage.EMPTY;
     private final Map<String, Map<String, String>> groupConfig = new ConcurrentHashMap<>();
 
     MemoryNode(ActorSystem<?> system) {
@@ -86,9 +91,29 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
     }
 
     DoorContext context() {
+        return context(DoorSecurity.OPEN);
+    }
+
+    void change(SecurityChange change) {
+        security = security.with(change);
+    }
+
+    DoorContext context(DoorSecurity secured) {
         LogFolders folders = LogFolders.only(Path.of("").toAbsolutePath());
         return new DoorContext(
-                1, this, this, this, groups, new NoShares(), transactions, this, settings, folders, "9.9.9");
+                1,
+                this,
+                this,
+                this,
+                groups,
+                new NoShares(),
+                transactions,
+                this,
+                settings,
+                folders,
+                "9.9.9",
+                BalanceAccess.NONE,
+                secured);
     }
 
     MemoryPartition partition(String topic, int number) {
@@ -99,7 +124,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
     public MetadataImage image() {
         RuntimeException fault = breakWith;
         if (fault != null) throw fault;
-        return image;
+        return image.withSecurity(security);
     }
 
     @Override

@@ -2,6 +2,7 @@ package akkord.protocol.door.grpc;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akkord.protocol.door.grpc.access.DoorSecurity;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.typesafe.config.ConfigFactory;
@@ -18,6 +19,7 @@ import io.grpc.protobuf.ProtoUtils;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A real actor system with a real door on a free port, and a client of grpc-java. */
@@ -27,10 +29,15 @@ final class RunningDoor implements AutoCloseable {
 
     final ActorSystem<?> system;
     final MemoryNode node;
+    final DoorSecurity security;
     final OpenDoor door;
     final ManagedChannel channel;
 
     RunningDoor(String config) {
+        this(config, node -> DoorSecurity.OPEN);
+    }
+
+    RunningDoor(String config, Function<MemoryNode, DoorSecurity> secured) {
         system = ActorSystem.create(
                 Behaviors.empty(),
                 "door",
@@ -38,8 +45,9 @@ final class RunningDoor implements AutoCloseable {
                                 config + "\nakka.coordinated-shutdown.exit-jvm = off\nakka.loglevel = WARNING")
                         .withFallback(ConfigFactory.load()));
         node = new MemoryNode(system);
+        security = secured.apply(node);
         try {
-            door = GrpcDoor.bind(system, node.context(), "127.0.0.1", 0)
+            door = GrpcDoor.bind(system, node.context(security), "127.0.0.1", 0)
                     .toCompletableFuture()
                     .get(SECONDS_MAX, TimeUnit.SECONDS);
         } catch (Exception e) {

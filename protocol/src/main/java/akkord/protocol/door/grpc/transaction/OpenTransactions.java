@@ -1,11 +1,11 @@
 package akkord.protocol.door.grpc.transaction;
 
-import akka.actor.typed.ActorSystem;
 import akka.grpc.GrpcClientSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.ForceAbortResponse;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
@@ -45,12 +45,12 @@ public final class OpenTransactions {
     private static final Set<TransactionPhase> LOOKED_AFTER =
             EnumSet.of(TransactionPhase.ONGOING, TransactionPhase.PREPARE_COMMIT, TransactionPhase.PREPARE_ABORT);
 
-    private final ActorSystem<?> system;
+    private final PeerPorts peers;
     private final PartitionLeaders leaders;
     private final TransactionAccess coordinators;
 
-    public OpenTransactions(ActorSystem<?> system, PartitionLeaders leaders, TransactionAccess coordinators) {
-        this.system = system;
+    public OpenTransactions(PeerPorts peers, PartitionLeaders leaders, TransactionAccess coordinators) {
+        this.peers = peers;
         this.leaders = leaders;
         this.coordinators = coordinators;
     }
@@ -195,10 +195,8 @@ public final class OpenTransactions {
 
     /** What that node refuses, the client is told as it stands. */
     private <R> CompletionStage<R> at(NodeImage node, Function<TransactionsClient, CompletionStage<R>> question) {
-        GrpcClientSettings settings = GrpcClientSettings.connectToServiceAt(node.host(), node.grpcPort(), system)
-                .withTls(false)
-                .withDeadline(ANSWER_WITHIN);
-        TransactionsClient client = TransactionsClient.create(settings, system);
+        GrpcClientSettings settings = peers.of(node).withDeadline(ANSWER_WITHIN);
+        TransactionsClient client = TransactionsClient.create(settings, peers.system());
         return question.apply(client).whenComplete((answer, failure) -> client.close());
     }
 }

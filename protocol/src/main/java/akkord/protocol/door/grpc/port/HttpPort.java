@@ -1,0 +1,187 @@
+package akkord.protocol.door.grpc.port;
+
+import akka.Done;
+import akka.NotUsed;
+import akka.actor.ActorSystem;
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.RemoteAddress;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.IgnoreComplete$;
+import akka.stream.TLSProtocol.SslTlsInbound;
+import akka.stream.TLSProtocol.SslTlsOutbound;
+import akka.stream.javadsl.BidiFlow;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.stream.javadsl.TLS;
+import akka.stream.javadsl.TLSPlacebo;
+import akka.stream.javadsl.Tcp;
+import akka.util.ByteString;
+import akkord.protocol.quota.QuotaLedger;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accepts connections and gives their requests to one handler. The bytes of each pass through the quota on new connections, the bound
+ * on strangers, TLS, and the bound on header blocks, in this order.
+ */
+public final class HttpPort {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
+    private static final String[] APPLICATION_PROTOCOLS = {"h2", "http/1.1"};
+
+    private final ActorSystem system;
+    private final ServerSettings server;
+    private final PortSettings settings;
+    private final Protection protection;
+    private final HttpEngines engines;
+    private final UnauthenticatedConnections strangers;
+
+    /**
+     * @param tls makes the engine of each new connection; empty: no TLS
+     * @param asksForCredentials whether a connection is a stranger's until {@link PortConnection#authenticated}
+     */
+    public record Protection(Optional<Supplier<SSLEngine>> tls, boolean asksForCredentials, QuotaLedger quotas) {}
+
+    public HttpPort(ActorSystem system, ServerSettings server, Protection protection) {
+        this.system = system;
+        this.server = server;
+        this.protection = protection;
+        settings = PortSettings.from(system.settings().config());
+        engines = new HttpEngines(
+                system,
+                (akka.http.scaladsl.settings.ServerSettings) server,
+                protection.tls().isPresent());
+        strangers = new UnauthenticatedConnections(settings.unauthenticatedConnectionsMax());
+    }
+
+    /** Fails with the cause when the address cannot be bound. */
+    public CompletionStage<Tcp.ServerBinding> bind(
+            String host, int port, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        return Tcp.get(system)
+                .bind(host, port, server.getBacklog(), server.getSocketOptions(), false, Optional.empty())
+                .mapAsyncUnordered(server.getMaxConnections(), socket -> accept(socket, handler))
+                .to(Sink.ignore())
+                .run(system);
+    }
+
+    /** Waits for the requests in progress, then ends those that are left and all connections. */
+    public CompletionStage<?> terminate(Duration deadline) {
+        return engines.terminate(deadline);
+    }
+
+    /** Never fails: that would end the port. */
+    private CompletionStage<Done> accept(
+            Tcp.IncomingConnection socket, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        try {
+            OptionalLong delayNanos =
+                    protection.quotas().connect(socket.remoteAddress().getAddress());
+            if (delayNanos.isPresent()) return serve(socket, Duration.ofNanos(delayNanos.getAsLong()), handler);
+            LOG.info(
+                    "refusing a connection of {} to the gRPC port: it is above the quota on new connections",
+                    socket.remoteAddress());
+        } catch (RuntimeException fault) {
+            LOG.error("a connection of {} to the gRPC port cannot be served", socket.remoteAddress(), fault);
+        }
+        socket.handleWith(Flow.fromSinkAndSource(Sink.cancelled(), Source.empty()), system);
+        return CompletableFuture.completedFuture(Done.done());
+    }
+
+    private CompletionStage<Done> serve(
+            Tcp.IncomingConnection socket,
+            Duration delay,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        SSLEngine engine =
+                protection.tls().map(Supplier::get).map(HttpPort::offeringHttp).orElse(null);
+        PortConnection connection = new PortConnection(socket.remoteAddress(), engine, settings);
+        RemoteAddress remote = RemoteAddress.create(socket.remoteAddress());
+        Flow<ByteString, ByteString, NotUsed> network =
+                Flow.fromGraph(connection.plug().<ByteString>flow()).viaMat(socket.flow(), Keep.right());
+        if (!delay.isZero()) network = network.initialDelay(delay);
+        if (protection.asksForCredentials()) network = network.mapAsync(1, connection::admit);
+        if (protection.asksForCredentials() || engine != null) strangers.add(connection);
+        connection.whenAuthenticated().thenRun(() -> strangers.remove(connection));
+        BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
+                engine == null ? unencrypted() : encrypted(connection, engine, delay);
+        return engines.serve(
+                        request -> answer(
+                                connection,
+                                ((HttpRequest) request).addAttribute(AttributeKeys.remoteAddress, remote),
+                                handler),
+                        frames(connection))
+                .join(tls)
+                .join(engines.idleTimeout(socket.remoteAddress()).join(network))
+                .addAttributes(engines.attributes())
+                .run(system)
+                .handle((done, broken) -> {
+                    connection.ended();
+                    strangers.remove(connection);
+                    return Done.done();
+                });
+    }
+
+    @SuppressWarnings("unchecked") // what comes out of a BidiFlow is covariant, which only Scala can say
+    private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> unencrypted() {
+        return (BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>)
+                (BidiFlow<?, ?, ?, ?, ?>) TLSPlacebo.getInstance();
+    }
+
+    private static SSLEngine offeringHttp(SSLEngine engine) {
+        var parameters = engine.getSSLParameters();
+        parameters.setApplicationProtocols(APPLICATION_PROTOCOLS);
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+
+    private BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> encrypted(
+            PortConnection connection, SSLEngine engine, Duration delay) {
+        Flow<SslTlsInbound, SslTlsInbound, NotUsed> decrypted = Flow.<SslTlsInbound>create()
+                .initialTimeout(settings.handshakeTimeout().plus(delay))
+                .mapError(SSLException.class, refused -> connection.close("TLS failed: " + refused.getMessage()))
+                .mapError(
+                        TimeoutException.class,
+                        late -> connection.close("it did not finish its handshake or send a request in time"));
+        return BidiFlow.fromFlows(Flow.<SslTlsOutbound>create(), decrypted)
+                .atop(TLS.create(() -> engine, IgnoreComplete$.MODULE$));
+    }
+
+    private Predicate<ByteString> frames(PortConnection connection) {
+        HeaderBlockBound bound = new HeaderBlockBound(settings.headerBlockBytesMax());
+        return bytes -> {
+            if (bound.admits(bytes)) return true;
+            connection.close("it sent a header block or control frame of more than " + settings.headerBlockBytesMax()
+                    + " bytes");
+            return false;
+        };
+    }
+
+    private CompletionStage<akka.http.scaladsl.model.HttpResponse> answer(
+            PortConnection connection,
+            HttpRequest request,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        if (!protection.asksForCredentials()) connection.authenticated();
+        return CompletableFuture.completedFuture(request.addAttribute(PortConnection.KEY, connection))
+                .thenCompose(marked -> connection.serve(marked, handler))
+                .handle((response, fault) ->
+                        (akka.http.scaladsl.model.HttpResponse) (fault == null ? response : failed(fault)));
+    }
+
+    private static HttpResponse failed(Throwable fault) {
+        LOG.error("a request at the gRPC port could not be handled", fault);
+        return HttpResponse.create().withStatus(StatusCodes.INTERNAL_SERVER_ERROR);
+    }
+}

@@ -1,0 +1,142 @@
+package akkord.protocol.door.grpc.port;
+
+import akka.http.javadsl.model.AttributeKey;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.stream.KillSwitches;
+import akka.stream.SharedKillSwitch;
+import akka.stream.StreamTcpException;
+import akka.util.ByteString;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection to the gRPC port. Each of its requests carries it. Any thread. */
+public final class PortConnection {
+    static final AttributeKey<PortConnection> KEY = AttributeKey.create("akkord-connection", PortConnection.class);
+
+    private static final Logger LOG = LoggerFactory.getLogger(PortConnection.class);
+    private static final int REFUSALS_LOGGED_MAX = 10;
+
+    private final InetSocketAddress remote;
+    private final @Nullable SSLEngine engine;
+    private final PortSettings settings;
+    private final SharedKillSwitch plug = KillSwitches.shared("connection");
+    private final CompletableFuture<Void> authenticated = new CompletableFuture<>();
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean ended;
+    private final AtomicLong unansweredBytes = new AtomicLong();
+    private final AtomicInteger unansweredRequests = new AtomicInteger();
+
+    private final AtomicReference<CompletableFuture<Void>> lastTurn =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
+    private final Set<String> refusals = new HashSet<>();
+
+    PortConnection(InetSocketAddress remote, @Nullable SSLEngine engine, PortSettings settings) {
+        this.remote = remote;
+        this.engine = engine;
+        this.settings = settings;
+    }
+
+    public static PortConnection of(HttpRequest request) {
+        return request.getAttribute(KEY)
+                .orElseThrow(() -> new IllegalArgumentException("the request has not come through the gRPC port"));
+    }
+
+    public InetAddress address() {
+        return remote.getAddress();
+    }
+
+    public Optional<SSLSession> tls() {
+        return Optional.ofNullable(engine).map(SSLEngine::getSession);
+    }
+
+    /** A request of it has come with good credentials, or needs none: the bounds on strangers no longer apply. */
+    public void authenticated() {
+        authenticated.complete(null);
+    }
+
+    /** One check of credentials after the other: a thousand streams of one connection must not take a thousand places in the line. */
+    public <T> CompletionStage<T> inTurn(Executor executor, Supplier<CompletionStage<T>> check) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<Void> before = lastTurn.getAndSet(turn);
+        // a long line would otherwise be worked off on one stack
+        Executor where = before.isDone() ? Runnable::run : executor;
+        return before.thenComposeAsync(
+                        free -> ended
+                                ? CompletableFuture.<T>failedFuture(new RejectedExecutionException())
+                                : check.get(),
+                        where)
+                .whenComplete((result, failure) -> turn.complete(null));
+    }
+
+    /** Whether it is worth a line in the log: a client may repeat a refused call as fast as it can. */
+    public synchronized boolean isNewRefusal(String reason) {
+        return refusals.size() < REFUSALS_LOGGED_MAX && refusals.add(reason);
+    }
+
+    /** Checks that still wait for their turn are not made. */
+    void ended() {
+        ended = true;
+    }
+
+    CompletionStage<Void> whenAuthenticated() {
+        return authenticated;
+    }
+
+    /**
+     * Holds back what a stranger sends beyond the bound. That is no fault yet: clients send records right behind their credentials,
+     * which may still be being checked.
+     */
+    CompletionStage<ByteString> admit(ByteString bytes) {
+        if (authenticated.isDone() || unansweredBytes.getAndAdd(bytes.size()) < settings.unauthenticatedBytesMax())
+            return CompletableFuture.completedFuture(bytes);
+        return authenticated
+                .thenApply(done -> bytes)
+                .orTimeout(settings.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(late -> {
+                    throw close("it sent more than " + settings.unauthenticatedBytesMax()
+                            + " bytes without good credentials");
+                });
+    }
+
+    /** What is answered holds no memory, so that a check of health may use one connection for ever. */
+    CompletionStage<HttpResponse> serve(
+            HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        if (authenticated.isDone()) return handler.apply(request);
+        unansweredRequests.incrementAndGet();
+        return handler.apply(request).whenComplete((response, failure) -> {
+            if (unansweredRequests.decrementAndGet() == 0) unansweredBytes.set(0);
+        });
+    }
+
+    /** Ends it at once, with a line in the log. Returns what Akka HTTP takes for an ordinary broken connection. */
+    StreamTcpException close(String why) {
+        if (!closed.getAndSet(true)) LOG.info("closing the connection of {} to the gRPC port: {}", remote, why);
+        StreamTcpException end = new StreamTcpException(why);
+        plug.abort(end);
+        return end;
+    }
+
+    SharedKillSwitch plug() {
+        return plug;
+    }
+}

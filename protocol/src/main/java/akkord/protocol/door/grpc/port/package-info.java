@@ -1,0 +1,8 @@
+/**
+ * The sockets of the gRPC port: TLS, the choice between HTTP/1.1 and HTTP/2, and the bounds on what a connection may cost before it
+ * has said who it is. Knows nothing of services or credentials.
+ */
+@NullMarked
+package akkord.protocol.door.grpc.port;
+
+import org.jspecify.annotations.NullMarked;

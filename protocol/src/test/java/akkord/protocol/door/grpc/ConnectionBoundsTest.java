@@ -1,0 +1,143 @@
+package akkord.protocol.door.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.protocol.grpc.health.v1.HealthCheckRequest;
+import akkord.protocol.security.ClientQuota;
+import akkord.protocol.security.QuotaEntity;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.security.SecurityChange;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What a connection may cost before it has said who it is. The idle time-out is off, so that nothing else closes one. */
+class ConnectionBoundsTest {
+    private static final int HEADERS = 1;
+    private static final int SETTINGS = 4;
+    private static final int CONTINUATION = 9;
+    private static final int UNKNOWN = 77;
+
+    private static SecuredDoor door;
+    private static SecuredDoor.Client admin;
+
+    @BeforeAll
+    static void open() {
+        door = new SecuredDoor("SASL_PLAINTEXT", Map.of(), """
+                akkord.grpc.connections { header-block-size-max = 4 KiB, unauthenticated-size-max = 16 KiB, unauthenticated-max = 4, handshake-timeout = 200 ms }
+                akkord.grpc.server { idle-timeout = infinite, http2.ping-interval = 0 s, http2.ping-timeout = 0 s }
+                """);
+        admin = door.user("admin");
+        admin.topics();
+    }
+
+    @AfterEach
+    void othersAreServed() {
+        assertThat(admin.topics()).isNotEmpty();
+    }
+
+    @AfterAll
+    static void close() throws Exception {
+        door.close();
+    }
+
+    private static Socket connect(String from) throws IOException {
+        Socket socket = new Socket("127.0.0.1", door.running.door.port(), InetAddress.getByName(from), 0);
+        socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(RunningDoor.SECONDS_MAX));
+        return socket;
+    }
+
+    private static byte[] frame(int type, int length) {
+        return ByteBuffer.allocate(9 + length)
+                .putInt(length << 8 | type)
+                .put((byte) 0)
+                .putInt(type == SETTINGS ? 0 : 1)
+                .array();
+    }
+
+    /** A time-out is thrown if it stays open. */
+    private static void assertClosedAfter(byte[] first, byte[] repeated, int times) throws IOException {
+        try (Socket socket = connect("127.0.0.1")) {
+            OutputStream out = socket.getOutputStream();
+            out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
+            out.write(frame(SETTINGS, 0));
+            assertThat(socket.getInputStream().read()).isNotNegative();
+            assertThatThrownBy(() -> {
+                        out.write(first);
+                        for (int i = 0; i < times; i++) out.write(repeated);
+                        socket.getInputStream().readAllBytes();
+                        throw new SocketException("closed in order");
+                    })
+                    .isInstanceOf(SocketException.class);
+        }
+    }
+
+    private static boolean isClosed(Socket socket) throws IOException {
+        try (socket) {
+            return socket.getInputStream().read() < 0;
+        } catch (SocketException reset) {
+            return true;
+        }
+    }
+
+    @Test
+    void aHeaderBlockWithoutEndClosesItsConnection() throws IOException {
+        assertClosedAfter(frame(HEADERS, 100), frame(CONTINUATION, 1000), 5);
+    }
+
+    @Test
+    void soDoManyBytesWithoutCredentials() throws IOException {
+        assertClosedAfter(new byte[0], frame(UNKNOWN, 1000), 300);
+    }
+
+    @Test
+    void checksOfHealthMayGoOnBeyondThatBound() {
+        var probe = door.client(InsecureChannelCredentials.create(), Map.of());
+        var request =
+                HealthCheckRequest.newBuilder().setService("x".repeat(3000)).build();
+        for (int i = 0; i < 12; i++)
+            SecuredDoor.assertRefused(
+                    () -> probe.call("grpc.health.v1.Health/Check", request, request),
+                    Status.Code.NOT_FOUND,
+                    "no service");
+        probe.channel().shutdownNow();
+    }
+
+    @Test
+    void silentConnectionsOfOneAddressPushOutOnlyEachOther() throws IOException {
+        List<Socket> crowd = new ArrayList<>();
+        try (Socket slow = connect("127.0.0.2")) {
+            for (int i = 0; i < 8; i++) crowd.add(connect("127.0.0.3"));
+            assertThat(isClosed(crowd.get(3))).isTrue();
+            slow.getOutputStream().write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+            assertThat(slow.getInputStream().readNBytes(8)).asString(UTF_8).isEqualTo("HTTP/1.1");
+        } finally {
+            for (Socket socket : crowd) socket.close();
+        }
+    }
+
+    @Test
+    void aConnectionFarAboveTheQuotaOfItsAddressIsClosed() throws IOException {
+        QuotaEntity address = new QuotaEntity(null, null, new QuotaEntity.Name("127.0.0.4"));
+        door.running.node.change(SecurityChange.ofQuotas(
+                List.of(new ClientQuota(address, Map.of(QuotaKind.CONNECTION_CREATION_RATE, 1.0)))));
+        connect("127.0.0.4").close();
+        connect("127.0.0.4").close();
+        assertThat(isClosed(connect("127.0.0.4"))).isTrue();
+    }
+}
