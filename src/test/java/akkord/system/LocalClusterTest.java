@@ -73,7 +73,7 @@ class LocalClusterTest {
         Akkord.run("stop", "--timeout=0").misused("--timeout");
     }
 
-    private static int consecutiveFreePorts(int count) {
+    static int consecutiveFreePorts(int count) {
         long seed = System.nanoTime();
         System.out.println("ports drawn with the seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);

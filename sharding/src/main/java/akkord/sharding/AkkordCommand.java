@@ -9,6 +9,9 @@ import akkord.sharding.cli.TopicCommand;
 import akkord.sharding.cli.TransactionCommand;
 import akkord.sharding.cli.backup.BackupCommand;
 import akkord.sharding.cli.backup.RestoreCommand;
+import akkord.sharding.cli.security.AclCommand;
+import akkord.sharding.cli.security.QuotaCommand;
+import akkord.sharding.cli.security.UserCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,6 +44,9 @@ public final class AkkordCommand implements Runnable {
             ClusterCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            UserCommand.class,
+            AclCommand.class,
+            QuotaCommand.class,
             CompletionCommand.class,
             RehearseCommand.class);
 

@@ -70,6 +70,12 @@ public final class LocalCommand implements Callable<Integer> {
     private int clusterPort = 25520;
 
     @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "For every node, instead of the application.conf of the program.")
+    private @Nullable Path config;
+
+    @Option(
             names = "-D",
             paramLabel = "KEY=VALUE",
             mapFallbackValue = "",
@@ -140,6 +146,8 @@ public final class LocalCommand implements Callable<Integer> {
         command.addAll(List.of("--kafka-port", "" + (kafkaPort + number - 1)));
         command.addAll(List.of("--grpc-port", "" + (grpcPort + number - 1)));
         command.addAll(List.of("--cluster-port", "" + (clusterPort + number - 1)));
+        if (config != null)
+            command.addAll(List.of("--config", config.toAbsolutePath().toString()));
         if (number > 1) command.addAll(List.of("--join", "127.0.0.1:" + clusterPort));
         command.add("-D" + REPLICAS + "=" + Math.min(nodes, REPLICAS_MAX));
         // these win: they come later

@@ -19,7 +19,7 @@ public final class Checks {
     }
 
     /** The command line is wrong: exit code 2. */
-    static ParameterException misuse(@Nullable CommandSpec spec, String sentence) {
+    public static ParameterException misuse(@Nullable CommandSpec spec, String sentence) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), sentence);
     }
 

@@ -43,7 +43,7 @@ final class ClusterFoldersCommand implements Callable<Integer> {
         Table folders = new Table("NODE", "FOLDER", "FREE", "OF", "REPLICAS", "SIZE", "ARRIVING", "STATUS");
         Table each = new Table("NODE", "REPLICA", "FOLDER", "SIZE", "LAG", "STATUS");
         for (NodeDescription node : nodes()) {
-            try (AkkordClient client = Connection.open(new ServerAddress(node.getHost(), node.getGrpcPort()))) {
+            try (AkkordClient client = connection.open(new ServerAddress(node.getHost(), node.getGrpcPort()))) {
                 DescribeFoldersResponse described =
                         client.call(Methods.DESCRIBE_FOLDERS, DescribeFoldersRequest.getDefaultInstance());
                 described.getFoldersList().forEach(folder -> add(node.getId(), folder, folders, each));

@@ -53,7 +53,7 @@ final class ClusterMoveReplicaCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (AkkordClient client = Connection.open(address())) {
+        try (AkkordClient client = connection.open(address())) {
             client.call(
                     Methods.MOVE_REPLICA,
                     MoveReplicaRequest.newBuilder()

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -28,18 +29,26 @@ public final class Connection {
                     + "(default: $AKKORD_SERVER, or 127.0.0.1:8080).")
     private final List<ServerAddress> servers = new ArrayList<>();
 
+    @Mixin
+    private final SecurityOptions security = new SecurityOptions();
+
     /** A new connection to that node, or to the first of them that answers. */
     public AkkordClient open() throws InterruptedException {
         return servers.size() == 1 ? open(servers.get(0)) : servers().any();
     }
 
     Servers servers() {
-        return new Servers(servers, Connection::open);
+        return new Servers(servers, this::open);
     }
 
     /** The same to another one. */
-    public static AkkordClient open(ServerAddress other) {
-        return new AkkordClient(other, ANSWER_WITHIN);
+    public AkkordClient open(ServerAddress other) {
+        try {
+            return new AkkordClient(other, ANSWER_WITHIN, security.security());
+        } catch (IllegalArgumentException unfit) {
+            throw new CommandFailedException(
+                    "No connection to " + other + " can be made with these options: " + unfit.getMessage() + ".");
+        }
     }
 
     static final class AddressConverter implements ITypeConverter<ServerAddress> {

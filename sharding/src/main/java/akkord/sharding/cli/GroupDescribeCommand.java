@@ -87,7 +87,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
                         DescribeTopicRequest.newBuilder().setName(topic).build();
                 List<PartitionDescription> known =
                         client.call(Methods.DESCRIBE_TOPIC, request).getTopic().getPartitionsList();
-                for (PartitionDescription partition : new PartitionEnds(topic, Connection::open).of(client, known))
+                for (PartitionDescription partition : new PartitionEnds(topic, client::at).of(client, known))
                     ends.put(new TopicPartition(topic, partition.getPartition()), partition.getHighWatermark());
             } catch (ServerRefusedException | CommandFailedException unknown) {
                 Checks.err(spec).println("The end of topic " + topic + " is not known: " + unknown.getMessage());

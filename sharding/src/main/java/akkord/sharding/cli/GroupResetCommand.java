@@ -122,7 +122,7 @@ final class GroupResetCommand implements Callable<Integer> {
                 DescribeTopicRequest.newBuilder().setName(topic).build();
         List<PartitionDescription> known =
                 client.call(Methods.DESCRIBE_TOPIC, request).getTopic().getPartitionsList();
-        return new PartitionEnds(topic, Connection::open).of(client, known);
+        return new PartitionEnds(topic, client::at).of(client, known);
     }
 
     private long offset(AkkordClient client, PartitionDescription partition, @Nullable Long from)

@@ -13,18 +13,18 @@ import java.util.List;
  * has its default value, so that a script need not ask; an optional one that is absent is null. Numbers are
  * numbers, maps are objects, bytes are Base64.
  */
-final class MessageJson {
+public final class MessageJson {
 
     private MessageJson() {}
 
-    static String of(Message message) {
+    public static String of(Message message) {
         StringBuilder json = new StringBuilder();
         append(message, json);
         return json.toString();
     }
 
     /** Several messages as an array, an element a line. */
-    static String of(Collection<? extends Message> messages) {
+    public static String of(Collection<? extends Message> messages) {
         StringBuilder json = new StringBuilder("[");
         String separator = "";
         for (Message message : messages) {

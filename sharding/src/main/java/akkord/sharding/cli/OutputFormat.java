@@ -1,7 +1,7 @@
 package akkord.sharding.cli;
 
 /** How commands that list or describe print: for people, or for programs. */
-enum OutputFormat {
+public enum OutputFormat {
     TEXT,
     JSON
 }

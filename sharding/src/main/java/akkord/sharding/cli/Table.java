@@ -5,25 +5,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Rows in aligned columns, numbers to the right. */
-final class Table {
+public final class Table {
 
     private static final String GAP = "  ";
 
     private final List<String[]> rows = new ArrayList<>();
 
-    Table(String... headings) {
+    public Table(String... headings) {
         rows.add(headings);
     }
 
     /** One cell for each heading. */
-    Table row(Object... cells) {
+    public Table row(Object... cells) {
         String[] row = new String[cells.length];
         for (int i = 0; i < cells.length; i++) row[i] = String.valueOf(cells[i]);
         rows.add(row);
         return this;
     }
 
-    void print(PrintWriter out) {
+    public void print(PrintWriter out) {
         int columns = rows.get(0).length;
         int[] widths = new int[columns];
         boolean[] numbers = new boolean[columns];

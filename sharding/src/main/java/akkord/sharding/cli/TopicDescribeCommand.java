@@ -50,7 +50,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
             TopicDescription topic = known.toBuilder()
                     .clearPartitions()
                     .addAllPartitions(
-                            new PartitionEnds(name, Connection::open).asFarAsKnown(client, known.getPartitionsList()))
+                            new PartitionEnds(name, client::at).asFarAsKnown(client, known.getPartitionsList()))
                     .build();
             PrintWriter out = Checks.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(topic));

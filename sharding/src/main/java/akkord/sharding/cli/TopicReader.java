@@ -156,7 +156,7 @@ final class TopicReader {
                 throw new CommandFailedException("Topic " + topic + " has no partition " + wanted + ": it has "
                         + all.size() + ", numbered from 0.");
         }
-        PartitionEnds ends = new PartitionEnds(topic, Connection::open);
+        PartitionEnds ends = new PartitionEnds(topic, client::at);
         if (!begun && start.countsFromTheEnd()) all = ends.of(client, all);
         else if (follow && (!begun || isOutOfRange)) all = ends.asFarAsKnown(client, all);
         FetchRequest.Builder request = FetchRequest.newBuilder()

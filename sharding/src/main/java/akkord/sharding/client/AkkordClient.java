@@ -11,8 +11,8 @@ import akkord.protocol.grpc.v1.QueryResponse;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import java.time.Duration;
@@ -43,16 +43,25 @@ public final class AkkordClient implements AutoCloseable {
     private final ServerAddress server;
     private final ManagedChannel channel;
     private final Duration answerWithin;
+    private final ClientSecurity security;
 
-    /** @param answerWithin the deadline of every call that is not a stream */
+    /** Without TLS and credentials. */
     public AkkordClient(ServerAddress server, Duration answerWithin) {
+        this(server, answerWithin, ClientSecurity.NONE);
+    }
+
+    /**
+     * @param answerWithin the deadline of every call that is not a stream
+     * @throws IllegalArgumentException a file that {@code security} names cannot be used
+     */
+    public AkkordClient(ServerAddress server, Duration answerWithin, ClientSecurity security) {
         GRPC_LOGGER.setLevel(Level.OFF);
         // Else the transport starts the node's logging, at its own chatty level, only to say nothing of use.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         this.server = server;
         this.answerWithin = answerWithin;
-        this.channel = ManagedChannelBuilder.forAddress(server.host(), server.port())
-                .usePlaintext()
+        this.security = security;
+        this.channel = NettyChannelBuilder.forAddress(server.host(), server.port(), security.credentials())
                 .maxInboundMessageSize(ANSWER_BYTES_MAX)
                 .keepAliveTime(PING_EVERY.toSeconds(), TimeUnit.SECONDS)
                 .directExecutor()
@@ -61,6 +70,11 @@ public final class AkkordClient implements AutoCloseable {
 
     public ServerAddress server() {
         return server;
+    }
+
+    /** A new client of another node, with the same deadline and security. */
+    public AkkordClient at(ServerAddress other) {
+        return new AkkordClient(other, answerWithin, security);
     }
 
     /** One request, one answer, within the deadline given to the constructor. */

@@ -2,6 +2,8 @@ package akkord.sharding.client;
 
 import akkord.protocol.grpc.v1.Failure;
 import io.grpc.Status;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 
 /** A call did not succeed. The message is a sentence a person can act on. */
 public final class ServerRefusedException extends RuntimeException {
@@ -10,6 +12,9 @@ public final class ServerRefusedException extends RuntimeException {
 
     /** How gRPC introduces the last words of who cannot understand it. */
     private static final String FAREWELL = "PROTOCOL_ERROR, debug data: ";
+
+    private static final Pattern HUNG_UP =
+            Pattern.compile("Network closed for unknown reason|Connection reset|Broken pipe");
 
     private final Status.Code code;
 
@@ -35,6 +40,13 @@ public final class ServerRefusedException extends RuntimeException {
 
     private static String sentence(Status status, ServerAddress server) {
         Throwable cause = status.getCause();
+        for (Throwable each = cause; each != null; each = each.getCause())
+            if (each instanceof SSLException) return tlsSentence(each, server);
+        if (status.getCode() == Status.Code.UNAVAILABLE
+                && HUNG_UP.matcher(cause == null ? String.valueOf(status.getDescription()) : rootMessage(cause))
+                        .lookingAt())
+            return "No node answers at " + server
+                    + ": it has closed the connection, as one does that stops, or that wants TLS or another certificate.";
         // Only a connection that could not be made, or broke, carries an exception; a node's refusal carries a
         // sentence.
         if (status.getCode() == Status.Code.UNAVAILABLE && cause != null)
@@ -42,6 +54,9 @@ public final class ServerRefusedException extends RuntimeException {
         String description = status.getDescription();
         if (description == null || description.isBlank())
             description = status.getCode().name();
+        if (description.contains("First received frame was not SETTINGS. Hex dump for first 5 bytes: 1503"))
+            return "The port " + server + " speaks TLS, and this client does not.";
+
         // what a port says that speaks another protocol, such as Kafka's
         int told = description.indexOf(FAREWELL);
         if (told >= 0)
@@ -51,6 +66,13 @@ public final class ServerRefusedException extends RuntimeException {
             case DEADLINE_EXCEEDED -> "No answer from " + server + " in time (" + description + ").";
             default -> description;
         };
+    }
+
+    private static String tlsSentence(Throwable failure, ServerAddress server) {
+        String why = rootMessage(failure);
+        return why.startsWith("not an SSL/TLS record")
+                ? "The port " + server + " does not speak TLS."
+                : "TLS with " + server + " failed: " + why + ".";
     }
 
     private static String rootMessage(Throwable cause) {

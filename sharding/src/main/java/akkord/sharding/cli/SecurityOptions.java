@@ -1,0 +1,135 @@
+package akkord.sharding.cli;
+
+import akkord.sharding.client.ClientSecurity;
+import java.io.Console;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The options that say how to encrypt and who calls. No secret is an argument: other users of a machine can read those. */
+@Command
+final class SecurityOptions {
+    private static final String TRUST_STORE = "javax.net.ssl.trustStore";
+
+    @Option(
+            names = "--tls",
+            description = "Use TLS, trusting the authorities that Java trusts (or set $AKKORD_TLS to true).")
+    private boolean tls;
+
+    @Option(
+            names = "--tls-ca",
+            paramLabel = "FILE",
+            defaultValue = "${env:AKKORD_TLS_CA}",
+            description = "Use TLS, trusting the certificates in this file (default: $AKKORD_TLS_CA).")
+    private @Nullable Path authorities;
+
+    @Option(
+            names = "--tls-cert",
+            paramLabel = "FILE",
+            defaultValue = "${env:AKKORD_TLS_CERT}",
+            description =
+                    "This client's certificate (default: $AKKORD_TLS_CERT). Files are PEM, or .p12, .pfx or .jks with the password in $AKKORD_TLS_PASSWORD.")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--tls-key",
+            paramLabel = "FILE",
+            defaultValue = "${env:AKKORD_TLS_KEY}",
+            description = "Its key, if that is in another file (default: $AKKORD_TLS_KEY).")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            defaultValue = "${env:AKKORD_USER}",
+            description = "Log in as this user (default: $AKKORD_USER).")
+    private @Nullable String user;
+
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "Has the user's password (default: $AKKORD_PASSWORD is the password, or it is asked for).")
+    private @Nullable Path passwordFile;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "Log in with the bearer token in this file (default: $AKKORD_TOKEN is the token).")
+    private @Nullable Path tokenFile;
+
+    @Option(names = "--client-id", paramLabel = "ID", description = "The name by which quotas know this client.")
+    private @Nullable String clientId;
+
+    private @Nullable ClientSecurity chosen;
+
+    /** Asks for a password at most once. */
+    synchronized ClientSecurity security() {
+        if (chosen == null) {
+            ClientSecurity security = withCredentials(encryption());
+            chosen = clientId == null ? security : security.withClientId(clientId);
+        }
+        return chosen;
+    }
+
+    private ClientSecurity encryption() {
+        if (key != null && certificate == null) throw new CommandFailedException("--tls-key needs --tls-cert.");
+        if (!tls && !Boolean.parseBoolean(System.getenv("AKKORD_TLS")) && authorities == null && certificate == null)
+            return ClientSecurity.NONE;
+        // the launcher hides Java's authorities, since reading them would slow every start
+        if (authorities == null && "NONE".equals(System.getProperty(TRUST_STORE))) System.clearProperty(TRUST_STORE);
+        String password = System.getenv().getOrDefault("AKKORD_TLS_PASSWORD", "");
+        ClientSecurity security = ClientSecurity.NONE.withTls();
+        if (authorities != null)
+            security = isStore(authorities)
+                    ? security.withTrustStore(authorities, password)
+                    : security.withAuthorities(authorities);
+        if (certificate == null) return security;
+        return isStore(certificate)
+                ? security.withKeyStore(certificate, password)
+                : security.withCertificate(certificate, key == null ? certificate : key);
+    }
+
+    private static boolean isStore(Path file) {
+        return file.toString().matches("(?i).*\\.(p12|pfx|jks)");
+    }
+
+    private ClientSecurity withCredentials(ClientSecurity security) {
+        Path renewable = tokenFile;
+        if (renewable != null) {
+            String first = firstLine(renewable);
+            // a pipe can be read only once
+            return security.withToken(() -> Files.isRegularFile(renewable) ? firstLine(renewable) : first);
+        }
+        if (user != null && !user.isEmpty()) return security.withPassword(user, password(user));
+        if (passwordFile != null) throw new CommandFailedException("--password-file needs --user.");
+        String token = System.getenv("AKKORD_TOKEN");
+        return token == null || token.isEmpty() ? security : security.withToken(() -> token);
+    }
+
+    private String password(String name) {
+        if (passwordFile != null) return firstLine(passwordFile);
+        String given = System.getenv("AKKORD_PASSWORD");
+        if (given != null) return given;
+        Console console = System.console();
+        char[] typed = console == null ? null : console.readPassword("Password of %s: ", name);
+        if (typed == null)
+            throw new CommandFailedException(
+                    "User " + name + " needs a password: give --password-file, or set AKKORD_PASSWORD.");
+        return new String(typed);
+    }
+
+    private static String firstLine(Path file) {
+        try {
+            return Files.readString(file)
+                    .lines()
+                    .findFirst()
+                    .orElseThrow(() -> new CommandFailedException("The file " + file + " is empty."));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+}

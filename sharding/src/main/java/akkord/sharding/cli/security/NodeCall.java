@@ -1,0 +1,51 @@
+package akkord.sharding.cli.security;
+
+import akkord.sharding.cli.Checks;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.MessageJson;
+import akkord.sharding.cli.OutputFormat;
+import akkord.sharding.cli.Table;
+import akkord.sharding.client.AkkordClient;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** What these commands share: one call to a node, and its answer for people or for programs. */
+@Command
+final class NodeCall {
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
+    private OutputFormat output = OutputFormat.TEXT;
+
+    <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+        try (AkkordClient client = connection.open()) {
+            return client.call(method, request);
+        }
+    }
+
+    void say(Message answer, String sentence) {
+        Checks.out(spec).println(output == OutputFormat.JSON ? MessageJson.of(answer) : sentence);
+    }
+
+    void list(List<? extends Message> all, Table table, String ifNone) {
+        if (output == OutputFormat.JSON) Checks.out(spec).println(MessageJson.of(all));
+        else if (all.isEmpty()) Checks.err(spec).println(ifNone);
+        else table.print(Checks.out(spec));
+    }
+
+    ParameterException misuse(String sentence) {
+        return Checks.misuse(spec, sentence);
+    }
+}

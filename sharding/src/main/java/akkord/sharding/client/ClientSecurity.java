@@ -1,0 +1,147 @@
+package akkord.sharding.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.CallCredentials;
+import io.grpc.ChannelCredentials;
+import io.grpc.CompositeChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * How a client encrypts its connections and says who it is. Immutable; files are read whenever a client is made.
+ *
+ * <pre>{@code ClientSecurity.NONE.withAuthorities(Path.of("ca.pem")).withPassword("alice", password)}</pre>
+ */
+public final class ClientSecurity {
+    /** No TLS and no credentials. */
+    public static final ClientSecurity NONE = new ClientSecurity(List.of(), Map.of());
+
+    private static final String AUTHORIZATION = "authorization";
+
+    private final List<TlsStep> tls;
+    private final Map<String, Supplier<String>> headers;
+
+    private interface TlsStep {
+        void apply(TlsChannelCredentials.Builder tls) throws IOException, GeneralSecurityException;
+    }
+
+    private ClientSecurity(List<TlsStep> tls, Map<String, Supplier<String>> headers) {
+        this.tls = tls;
+        this.headers = headers;
+    }
+
+    /** TLS, trusting the authorities that Java trusts. The node's certificate must have the host's name or address. */
+    public ClientSecurity withTls() {
+        return with(builder -> {});
+    }
+
+    /** TLS, trusting only the certificates in a PEM file. */
+    public ClientSecurity withAuthorities(Path pem) {
+        return with(builder -> builder.trustManager(pem.toFile()));
+    }
+
+    /** TLS, trusting only the certificates in a PKCS12 or JKS file. */
+    public ClientSecurity withTrustStore(Path store, String password) {
+        return with(builder -> {
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(KeyStore.getInstance(store.toFile(), password.toCharArray()));
+            builder.trustManager(trust.getTrustManagers());
+        });
+    }
+
+    /** Mutual TLS, by PEM files, which may be the same one; the key is PKCS#8 ("BEGIN PRIVATE KEY"). */
+    public ClientSecurity withCertificate(Path chain, Path key) {
+        return with(builder -> builder.keyManager(chain.toFile(), key.toFile()));
+    }
+
+    /** Mutual TLS, by a PKCS12 or JKS file. */
+    public ClientSecurity withKeyStore(Path store, String password) {
+        return with(builder -> {
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(KeyStore.getInstance(store.toFile(), password.toCharArray()), password.toCharArray());
+            builder.keyManager(keys.getKeyManagers());
+        });
+    }
+
+    /** Basic credentials with every call; without TLS they can be read on the way. */
+    public ClientSecurity withPassword(String user, String password) {
+        if (user.contains(":")) throw new IllegalArgumentException("basic credentials cannot name a user with a colon");
+        String basic = "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
+        return with(AUTHORIZATION, () -> basic);
+    }
+
+    /** A bearer token with every call. {@code token} is asked each time, so that it can be renewed, and should not block. */
+    public ClientSecurity withToken(Supplier<String> token) {
+        return with(AUTHORIZATION, () -> "Bearer " + token.get());
+    }
+
+    /** The name by which quotas know this client; ASCII. */
+    public ClientSecurity withClientId(String clientId) {
+        return with("client-id", () -> clientId);
+    }
+
+    public boolean isEncrypted() {
+        return !tls.isEmpty();
+    }
+
+    /**
+     * For a channel of grpc-java.
+     *
+     * @throws IllegalArgumentException a file cannot be used
+     */
+    public ChannelCredentials credentials() {
+        ChannelCredentials channel = isEncrypted() ? encrypted() : InsecureChannelCredentials.create();
+        return headers.isEmpty() ? channel : CompositeChannelCredentials.create(channel, new Headers());
+    }
+
+    private ChannelCredentials encrypted() {
+        TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
+        try {
+            for (TlsStep step : tls) step.apply(builder);
+        } catch (IOException | GeneralSecurityException unfit) {
+            throw new IllegalArgumentException(unfit.getMessage(), unfit);
+        }
+        return builder.build();
+    }
+
+    private ClientSecurity with(TlsStep step) {
+        return new ClientSecurity(Stream.concat(tls.stream(), Stream.of(step)).toList(), headers);
+    }
+
+    private ClientSecurity with(String header, Supplier<String> value) {
+        Map<String, Supplier<String>> more = new HashMap<>(headers);
+        more.put(header, value);
+        return new ClientSecurity(tls, more);
+    }
+
+    private final class Headers extends CallCredentials {
+        @Override
+        public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier applier) {
+            Metadata metadata = new Metadata();
+            try {
+                headers.forEach((name, value) ->
+                        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value.get()));
+            } catch (RuntimeException noToken) {
+                applier.fail(Status.UNAUTHENTICATED.withDescription("There is no token: " + noToken.getMessage()));
+                return;
+            }
+            applier.apply(metadata);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package akkord.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.system.kafka.Debian;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of docs/security.md, as they stand there. Only the ports are others, since the default ones may be taken. */
+@Tag("faults")
+class TenCommandsTest {
+    private static final Pattern COMMAND = Pattern.compile("```sh\n(.*?)\n```", Pattern.DOTALL);
+    private static final int NODES = 3;
+
+    @TempDir
+    Path folder;
+
+    private final int ports = LocalClusterTest.consecutiveFreePorts(3 * NODES);
+
+    @Test
+    void theyLeadToAClusterWithTlsAndScramWhoseNodesPassOnWhatAUserMayDo() throws Exception {
+        Debian.needs("kcat", "/usr/bin/kcat");
+        Debian.needs("openssl", "/usr/bin/openssl");
+        List<String> commands = COMMAND.matcher(Files.readString(Akkord.home().resolve("docs/security.md")))
+                .results()
+                .map(found -> found.group(1).replace(":9092", ":" + ports))
+                .toList();
+        assertThat(commands).hasSize(10);
+        Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("bin")).resolve("akkord"),
+                Akkord.home().resolve("bin/akkord"));
+        run(commands.subList(0, 4)).succeeded();
+        Process cluster = shell("exec %s --kafka-port %d --grpc-port %d --cluster-port %d"
+                        .formatted(commands.get(4), ports, ports + NODES, ports + 2 * NODES))
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader output = cluster.inputReader()) {
+            List<String> seen = new ArrayList<>();
+            boolean ready =
+                    output.lines().peek(seen::add).anyMatch(line -> line.startsWith("akkord: the cluster is ready"));
+            assertThat(ready).as("%s", seen).isTrue();
+            assertThat(run(commands.subList(5, 10)).succeeded().out()).endsWith("one espresso\n");
+            passOn(commands.get(5));
+        } finally {
+            cluster.destroy();
+            cluster.waitFor();
+        }
+        for (int node = 1; node <= NODES; node++)
+            assertThat(folder.resolve("secure/data/node-" + node + ".log"))
+                    .content()
+                    .doesNotContain(secret("alice.password"), secret("admin.password"), secret("cluster.secret"));
+    }
+
+    /** Each node leads a partition. */
+    private void passOn(String asAdmin) {
+        String asAlice = asAdmin.replace("admin", "alice");
+        String read = run(List.of(
+                        asAlice,
+                        "bin/akkord topic create orders-wide --partitions 3 >&2",
+                        "seq 30 | sed 's/.*/&:record/' | bin/akkord produce orders-wide --key-separator : >&2",
+                        "bin/akkord consume orders-wide --group orders-reader --from-beginning --max 30",
+                        "bin/akkord query orders-wide --contains record"))
+                .succeeded()
+                .out();
+        assertThat(read.lines().filter(line -> line.contains("record"))).hasSize(60);
+        run(List.of(asAlice, "bin/akkord consume orders-wide --group others")).refused("READ on group others");
+    }
+
+    private String secret(String file) throws IOException {
+        return Files.readString(folder.resolve("secure").resolve(file)).strip();
+    }
+
+    private Akkord.Outcome run(List<String> commands) {
+        return Akkord.run(new byte[0], shell(String.join("\n", commands)));
+    }
+
+    private ProcessBuilder shell(String script) {
+        ProcessBuilder shell =
+                Akkord.command(List.of()).command("bash", "-ec", script).directory(folder.toFile());
+        shell.environment().put("AKKORD_SERVER", "127.0.0.1:" + (ports + NODES));
+        shell.environment().put("AKKORD_HEAP", "192m");
+        return shell;
+    }
+}
