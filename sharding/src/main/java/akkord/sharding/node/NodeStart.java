@@ -257,14 +257,21 @@ final class NodeStart {
         LOG.debug("{} partitions are open", opened);
         openDoors(
                 actors,
+                addresses,
                 listeners,
                 steps.await("making the gRPC port", grpc),
                 steps.await("making the Kafka port", kafka));
         return new Node(settings, addresses, data, actors);
     }
 
-    private void openDoors(ActorSystem<?> actors, KafkaListeners listeners, GrpcDoor grpc, KafkaDoor.Prepared kafka) {
-        CompletionStage<OpenDoor> opening = grpc.open();
+    private void openDoors(
+            ActorSystem<?> actors,
+            Addresses addresses,
+            KafkaListeners listeners,
+            GrpcDoor grpc,
+            KafkaDoor.Prepared kafka) {
+        CompletionStage<OpenDoor> opening =
+                HttpRoutes.open(actors, grpc, settings.advertisedHost(), addresses.grpcPort());
         CompletionStage<KafkaDoor> beside = KafkaPort.open(actors, kafka, listeners);
         OpenDoor door = steps.await("opening the gRPC port", opening);
         NodeStop.at(actors, Step.CLOSE_DOORS, "gRPC port", door::unbind);

@@ -1,0 +1,198 @@
+package akkord.system.http;
+
+import static akkord.system.http.Http.json;
+import static akkord.system.http.Http.numbers;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.system.Eventually;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+@Execution(ExecutionMode.CONCURRENT)
+@ResourceLock(HttpNode.LOCK)
+class HttpConsumersTest {
+
+    @RegisterExtension
+    static final HttpNode NODE = new HttpNode();
+
+    private final Http http = NODE.http();
+
+    @Test
+    void whatWasGivenIsCommittedOnlyWhenTheClientComesBack() {
+        http.produce("auto", 0, 0, 5);
+        try (RestConsumer first = RestConsumer.of(http, "auto").subscribe("auto")) {
+            assertThat(first.take(5)).isEqualTo(numbers(0, 5));
+            assertThat(committed(first)).containsExactly("0");
+            http.produce("auto", 0, 5, 8);
+            assertThat(first.get("/records?max_bytes=1"))
+                    .isEqualTo(json("[{'topic':'auto','key':null,'value':5,'partition':0,'offset':5}]"));
+            assertThat(committed(first)).containsExactly("5");
+        }
+        try (RestConsumer second = RestConsumer.of(http, "auto").subscribe("auto")) {
+            assertThat(second.take(2)).containsExactly(6, 7);
+        }
+    }
+
+    @Test
+    void aCommitNamesTheLastRecordThatIsDoneWith() {
+        http.produce("manual", 0, 0, 5);
+        try (RestConsumer first =
+                RestConsumer.of(http, "manual", "'auto.commit.enable':'false'").subscribe("manual")) {
+            first.take(5);
+            first.post("/offsets", "{'offsets':[{'topic':'manual','partition':0,'offset':2}]}")
+                    .succeeded();
+            assertThat(first.poll(1000)).isEmpty();
+        }
+        try (RestConsumer second =
+                RestConsumer.of(http, "manual", "'auto.commit.enable':false").subscribe("manual")) {
+            assertThat(second.take(2)).containsExactly(3, 4);
+            second.post("/offsets", "").succeeded();
+            assertThat(http.send("GET", second.base() + "/offsets", "{'partitions':[{'topic':'manual','partition':0}]}")
+                            .json())
+                    .isEqualTo(json("{'offsets':[{'topic':'manual','partition':0,'offset':5,'metadata':''}]}"));
+        }
+    }
+
+    @Test
+    void membersThatRebalanceInTheMiddleOfReadingShareNoRecordAndMissNone() {
+        NODE.create("shared", 2);
+        http.produce("shared", 0, 0, 2000);
+        http.produce("shared", 1, 2000, 4000);
+        List<Integer> read = new ArrayList<>();
+        try (RestConsumer first = RestConsumer.of(http, "shared").subscribe("shared")) {
+            Eventually.holds("the first reads", Http.PATIENCE, () -> read.addAll(first.poll(1)));
+            try (RestConsumer second = RestConsumer.of(http, "shared").subscribe("shared")) {
+                Eventually.holds("both have a partition", Http.PATIENCE, () -> {
+                    read.addAll(first.poll(1));
+                    return first.partitions() == 1 && second.partitions() == 1;
+                });
+                read.addAll(first.take(1));
+                read.addAll(second.take(1));
+            }
+        }
+        assertThat(read.stream().filter(n -> n < 2000).toList()).isEqualTo(numbers(0, 2000));
+        assertThat(read.stream().filter(n -> n >= 2000).toList()).isEqualTo(numbers(2000, 4000));
+    }
+
+    @Test
+    void chosenPartitionsAreReadFromWhereTheClientSays() {
+        String partition = "{'partitions':[{'topic':'chosen','partition':0}]}";
+        http.produce("chosen", 0, 0, 5);
+        try (RestConsumer consumer = RestConsumer.of(http, "chosen", "'auto.offset.reset':'latest'")) {
+            consumer.post("/assignments", partition).succeeded();
+            assertThat(consumer.get("/assignments")).isEqualTo(json(partition));
+            http.produce("chosen", 0, 5, 6);
+            assertThat(consumer.take(1)).containsExactly(5);
+            consumer.post("/positions", "{'offsets':[{'topic':'chosen','partition':0,'offset':4}]}")
+                    .succeeded();
+            assertThat(consumer.take(2)).containsExactly(4, 5);
+            consumer.post("/positions/beginning", partition).succeeded();
+            assertThat(consumer.poll(1)).containsExactly(0);
+            consumer.post("/positions/end", partition).succeeded();
+            consumer.post("/subscription", "{'topics':['chosen']}").refused(40903, "not both");
+        }
+        http.produce("chosen", 0, 6, 9);
+        try (RestConsumer next = RestConsumer.of(http, "chosen")) {
+            next.post("/assignments", partition).succeeded();
+            assertThat(next.poll(1)).containsExactly(6);
+            NODE.deleteBefore("chosen", 8);
+            assertThat(next.take(1)).containsExactly(8);
+        }
+    }
+
+    @Test
+    void aPatternFindsTopicsThatAreMadeLater() {
+        try (RestConsumer consumer = RestConsumer.of(http, "pattern")) {
+            consumer.post("/subscription", "{'topic_pattern':'later-.*'}").succeeded();
+            http.produce("later-a", 0, 0, 2);
+            assertThat(consumer.take(2)).containsExactly(0, 1);
+            http.produce("later-b", 0, 2, 4);
+            assertThat(consumer.take(2)).containsExactly(2, 3);
+            assertThat(consumer.get("/subscription")).isEqualTo(json("{'topics':['later-a','later-b']}"));
+            http.delete(consumer.base() + "/subscription").succeeded();
+            assertThat(consumer.partitions()).isZero();
+        }
+    }
+
+    @Test
+    void aRequestThatItsClientHasGivenUpOnTakesNoRecordsFromTheNext() {
+        NODE.create("overtaken", 1);
+        try (RestConsumer consumer = RestConsumer.of(http, "overtaken").subscribe("overtaken")) {
+            var one = Http.beside(() -> consumer.get("/records?timeout=45000&details=true"));
+            var other = Http.beside(() -> consumer.get("/records?timeout=45000&details=true"));
+            assertThat(Http.await(one.applyToEither(other, JsonNode::size))).isZero();
+            http.produce("overtaken", 0, 0, 3);
+            assertThat(Http.await(one).size() + Http.await(other).size()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void recordsThatComeForAClientThatHasHungUpAreGivenToItsNextRequest() throws IOException {
+        http.produce("hung-up", 0, 0, 1);
+        try (RestConsumer consumer = RestConsumer.of(http, "hung-up").subscribe("hung-up")) {
+            consumer.take(1);
+            URI base = URI.create(consumer.base());
+            try (Socket socket = new Socket(base.getHost(), base.getPort())) {
+                socket.getOutputStream()
+                        .write(("GET " + base.getPath() + "/records?timeout=45000 HTTP/1.1\r\nHost: localhost\r\n\r\n")
+                                .getBytes(UTF_8));
+                Eventually.holds("the request waits", Http.PATIENCE, () -> committed(consumer)
+                        .contains("1"));
+                socket.shutdownOutput();
+                assertThat(socket.getInputStream().readAllBytes()).isEmpty();
+            }
+            http.produce("hung-up", 0, 1, 3);
+            // each has its turn behind a fetch of the request that waits
+            assertThat(consumer.partitions() + consumer.partitions()).isEqualTo(2);
+
+            assertThat(consumer.poll(1000)).containsExactly(1, 2);
+        }
+    }
+
+    @Test
+    void whatCannotBeDoneIsRefusedWithTheRestProxysCodes() {
+        http.post("/consumers/wrong", "{'format':'avro'}").refused(42204, "binary, json");
+        http.post("/consumers/wrong", "{'auto.comit.enable':false}").refused(42204, "auto.comit.enable");
+        http.get("/consumers/wrong/instances/nobody/records").refused(40403, "nobody");
+        try (RestConsumer consumer = RestConsumer.of(http, "wrong", "'name':'a/b é'")) {
+            http.post("/consumers/wrong", "{'name':'a/b é'}").refused(40902, "already");
+            http.get(consumer.base() + "/records").refused(40903, "/subscription");
+            http.with("Accept", "application/vnd.kafka.binary.v2+json")
+                    .get(consumer.base() + "/records")
+                    .refused(40601, "json");
+            consumer.post("/subscription", "{'topic_pattern':'('}").refused(422, "missing closing");
+            consumer.post("/assignments", "{'partitions':[{'topic':'absent','partition':0}]}")
+                    .refused(40401, "absent");
+            consumer.post("/positions", "{'offsets':[{'topic':'t','partition':0,'offset':1}]}")
+                    .refused(40903, "not assigned");
+            assertThat(http.send("HEAD", consumer.base() + "/records", "").status())
+                    .isEqualTo(405);
+        }
+    }
+
+    @Test
+    void aNodeHasOnlySoManyInstances() {
+        List<RestConsumer> all = Stream.generate(() -> RestConsumer.of(http, "many"))
+                .limit(HttpNode.INSTANCES_MAX)
+                .toList();
+        Http.Answer oneMore = http.post("/consumers/many", "");
+        all.forEach(RestConsumer::close);
+
+        oneMore.refused(503, "instances-max");
+    }
+
+    private static List<String> committed(RestConsumer consumer) {
+        return consumer.get("/offsets").findValuesAsText("offset");
+    }
+}

@@ -1,0 +1,2 @@
+/** Plain HTTP at real nodes. */
+package akkord.system.http;
