@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.client.Producer;
+import akkord.client.ProducerRecord;
 import akkord.protocol.grpc.v1.AclRule;
 import akkord.protocol.grpc.v1.AddAclsRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -191,6 +193,24 @@ class SecuredGrpcTest {
             assertThat(bob.call(Methods.LIST_GROUPS, ListGroupsRequest.getDefaultInstance())
                             .getGroupsList())
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void theClientForJvmProgramsLogsInAndDoesNotWaitOutARefusal() throws Exception {
+        var cluster = akkord.client.Akkord.at(node.server()).withRetryFor(Duration.ofMinutes(5));
+        String token = secured.issuer().token("carol");
+        try (Producer admin = cluster.withSecurity(tls.withPassword("admin", SecuredSettings.ADMIN_PASSWORD))
+                        .producer();
+                Producer carol =
+                        cluster.withSecurity(tls.withToken(() -> token)).producer()) {
+            assertThat(admin.send(ProducerRecord.of("admins", "allowed")).get().offset())
+                    .isZero();
+            assertThat(carol.send(ProducerRecord.of("admins", "denied")))
+                    .failsWithin(PATIENCE)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(ServerRefusedException.class);
+            assertThatThrownBy(carol::flush).hasMessageContaining("WRITE on topic admins");
         }
     }
 

@@ -2,6 +2,7 @@ package akkord.client;
 
 import akkord.protocol.grpc.v1.Compression;
 import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ClientSecurity;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import akkord.sharding.client.Servers;
@@ -29,6 +30,7 @@ public final class Akkord {
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
 
     private final List<ServerAddress> addresses;
+    private final ClientSecurity security;
     private final Duration retryFor;
     private final Compression compression;
 
@@ -36,8 +38,9 @@ public final class Akkord {
         T open(Failover cluster) throws InterruptedException;
     }
 
-    private Akkord(List<ServerAddress> addresses, Duration retryFor, Compression compression) {
+    private Akkord(List<ServerAddress> addresses, ClientSecurity security, Duration retryFor, Compression compression) {
         this.addresses = addresses;
+        this.security = security;
         this.retryFor = retryFor;
         this.compression = compression;
     }
@@ -48,17 +51,22 @@ public final class Akkord {
                 .map(String::strip)
                 .map(ServerAddress::parse)
                 .toList();
-        return new Akkord(parsed, RETRY_FOR, Compression.COMPRESSION_NONE);
+        return new Akkord(parsed, ClientSecurity.NONE, RETRY_FOR, Compression.COMPRESSION_NONE);
+    }
+
+    /** TLS and credentials. */
+    public Akkord withSecurity(ClientSecurity security) {
+        return new Akkord(addresses, security, retryFor, compression);
     }
 
     /** How long after a first failure other nodes are tried. Default 2 minutes. */
     public Akkord withRetryFor(Duration retryFor) {
-        return new Akkord(addresses, retryFor, compression);
+        return new Akkord(addresses, security, retryFor, compression);
     }
 
     /** How the nodes compress the batches that they make of producers' records. */
     public Akkord withCompression(Compression compression) {
-        return new Akkord(addresses, retryFor, compression);
+        return new Akkord(addresses, security, retryFor, compression);
     }
 
     public Admin admin() throws InterruptedException {
@@ -104,7 +112,8 @@ public final class Akkord {
     }
 
     private <T> T open(Opener<T> opener) throws InterruptedException {
-        Servers servers = new Servers(addresses, address -> new AkkordClient(address, Failover.ANSWER_WITHIN));
+        Servers servers =
+                new Servers(addresses, address -> new AkkordClient(address, Failover.ANSWER_WITHIN, security));
         Failover cluster = new Failover(servers, retryFor);
         try {
             return opener.open(cluster);

@@ -72,7 +72,9 @@ public final class Producer implements AutoCloseable {
     private void writeUntilClosed() {
         List<PendingRecord> round = List.of();
         try {
-            while (!(round = buffer.nextRound()).isEmpty()) {
+            while (true) {
+                round = buffer.nextRound();
+                if (round.isEmpty()) return;
                 write(round);
                 round = List.of();
             }

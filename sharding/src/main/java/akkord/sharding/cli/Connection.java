@@ -43,6 +43,7 @@ public final class Connection {
 
     /** The same to another one. */
     public AkkordClient open(ServerAddress other) {
+        AkkordClient.silenceTransport();
         try {
             return new AkkordClient(other, ANSWER_WITHIN, security.security());
         } catch (IllegalArgumentException unfit) {

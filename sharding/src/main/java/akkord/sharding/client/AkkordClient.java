@@ -45,9 +45,9 @@ public final class AkkordClient implements AutoCloseable {
     private final Duration answerWithin;
     private final ClientSecurity security;
 
-    /** Without TLS and credentials. */
+    /** Without TLS and credentials, and with {@link #silenceTransport}. */
     public AkkordClient(ServerAddress server, Duration answerWithin) {
-        this(server, answerWithin, ClientSecurity.NONE);
+        this(silenced(server), answerWithin, ClientSecurity.NONE);
     }
 
     /**
@@ -55,9 +55,6 @@ public final class AkkordClient implements AutoCloseable {
      * @throws IllegalArgumentException a file that {@code security} names cannot be used
      */
     public AkkordClient(ServerAddress server, Duration answerWithin, ClientSecurity security) {
-        GRPC_LOGGER.setLevel(Level.OFF);
-        // Else the transport starts the node's logging, at its own chatty level, only to say nothing of use.
-        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         this.server = server;
         this.answerWithin = answerWithin;
         this.security = security;
@@ -66,6 +63,18 @@ public final class AkkordClient implements AutoCloseable {
                 .keepAliveTime(PING_EVERY.toSeconds(), TimeUnit.SECONDS)
                 .directExecutor()
                 .build();
+    }
+
+    /** For a tool that tells of failures itself. It holds for the whole JVM, so a library must not call it. */
+    public static void silenceTransport() {
+        GRPC_LOGGER.setLevel(Level.OFF);
+        // Else the transport starts the node's logging, at its own chatty level, only to say nothing of use.
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+    }
+
+    private static ServerAddress silenced(ServerAddress server) {
+        silenceTransport();
+        return server;
     }
 
     public ServerAddress server() {
