@@ -22,6 +22,8 @@
   </appender>
 
   <logger name="akkord" level="INFO"/>
+  <!-- INFO: what was refused; DEBUG: what was allowed, too (akkord.security.audit) -->
+  <logger name="akkord.audit" level="WARN"/>
   <logger name="akkord.cluster" level="INFO" additivity="false">
     <appender-ref ref="story"/>
   </logger>

@@ -2,6 +2,7 @@ package akkord.actors.door;
 
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
 
 /** A valid request of each kind, about one topic, that a test may then spoil. */
 final class SampleRequests {
@@ -59,6 +61,10 @@ final class SampleRequests {
             case DESCRIBE_TOPIC_PARTITIONS ->
                 new DescribeTopicPartitionsRequestData()
                         .setTopics(List.of(new DescribeTopicPartitionsRequestData.TopicRequest().setName(topic)));
+            case DESCRIBE_ACLS ->
+                new DescribeAclsRequest.Builder(AclBindingFilter.ANY)
+                        .build((short) version)
+                        .data();
             default -> key.messageType.newRequest();
         };
     }

@@ -2,6 +2,8 @@ package akkord.protocol.group;
 
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.security.AclSubject;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +90,7 @@ public sealed interface GroupRequest {
      * @param regex topics whose whole names match, in RE2's syntax; empty: none
      * @param assignor which one of the coordinator's it would like
      * @param owned what it reads
+     * @param subject whose ACLs say which topics its expression may find; null: all
      */
     record ConsumerHeartbeat(
             String memberId,
@@ -100,8 +103,39 @@ public sealed interface GroupRequest {
             @Nullable List<String> topics,
             @Nullable String regex,
             @Nullable String assignor,
-            @Nullable List<TopicIdPartitions> owned)
+            @Nullable List<TopicIdPartitions> owned,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            AclSubject subject)
             implements GroupRequest {
+
+        /** Of a member whom no ACL limits. */
+        public ConsumerHeartbeat(
+                String memberId,
+                int memberEpoch,
+                @Nullable String instanceId,
+                @Nullable String rackId,
+                String clientId,
+                String clientHost,
+                int rebalanceTimeoutMillis,
+                @Nullable List<String> topics,
+                @Nullable String regex,
+                @Nullable String assignor,
+                @Nullable List<TopicIdPartitions> owned) {
+            this(
+                    memberId,
+                    memberEpoch,
+                    instanceId,
+                    rackId,
+                    clientId,
+                    clientHost,
+                    rebalanceTimeoutMillis,
+                    topics,
+                    regex,
+                    assignor,
+                    owned,
+                    null);
+        }
 
         public static final int JOINS = 0;
         public static final int LEAVES = -1;

@@ -7,6 +7,9 @@ public record Resource(ResourceType type, String name) {
     /** Has this name in Kafka's ACLs and tools. */
     public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 
+    /** A sentence must fit a string of the protocol, whatever name a client has sent. */
+    private static final int SHOWN_CHARS_MAX = 300;
+
     public static Resource topic(String name) {
         return new Resource(ResourceType.TOPIC, name);
     }
@@ -23,6 +26,7 @@ public record Resource(ResourceType type, String name) {
     @Override
     public String toString() {
         if (type == ResourceType.CLUSTER) return "the cluster";
-        return type.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + name;
+        return type.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " "
+                + name.substring(0, Math.min(name.length(), SHOWN_CHARS_MAX));
     }
 }

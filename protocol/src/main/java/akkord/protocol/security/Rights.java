@@ -63,6 +63,11 @@ public interface Rights {
         return null;
     }
 
+    /** The way back from {@link #subject()}. */
+    static Rights of(@Nullable AclSubject subject, Acls acls) {
+        return subject == null ? ALL : subject.under(acls);
+    }
+
     /** Names the resource: only for one that the caller has named itself. */
     static Refusal refusal(Operation operation, Resource resource) {
         return new Refusal(

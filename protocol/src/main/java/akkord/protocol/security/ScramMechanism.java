@@ -13,18 +13,25 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** The hash functions that passwords are kept with (RFC 5802, RFC 7677). */
 public enum ScramMechanism {
-    SCRAM_SHA_256(256),
-    SCRAM_SHA_512(512);
+    SCRAM_SHA_256(1, 256),
+    SCRAM_SHA_512(2, 512);
 
     /** Kafka's bounds. */
     public static final int ITERATIONS_MIN = 4096;
 
     public static final int ITERATIONS_MAX = 16384;
 
+    private final byte code;
     private final int bits;
 
-    ScramMechanism(int bits) {
+    ScramMechanism(int code, int bits) {
+        this.code = (byte) code;
         this.bits = bits;
+    }
+
+    /** In Kafka's requests. */
+    public byte code() {
+        return code;
     }
 
     /** As SASL calls it: SCRAM-SHA-256. */

@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.protocol.security.authorization.AuditLog;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
@@ -8,6 +9,21 @@ import org.slf4j.LoggerFactory;
 public final class LogLevels {
 
     private LogLevels() {}
+
+    /** @param which {@code akkord.security.audit}; "none" leaves the level to the log's configuration */
+    static void audit(String which) {
+        if (which.equals("none")) return;
+        Level level =
+                switch (which) {
+                    case "refused" -> Level.INFO;
+                    case "all" -> Level.DEBUG;
+                    default ->
+                        throw new StartFailedException(
+                                "akkord.security.audit is \"" + which + "\", expected none, refused or all");
+                };
+        // another thread may be starting the logging, under this lock: until then loggers are stand-ins without a level
+synchronized (LoggerFactory.class) { if (LoggerFactory.getLogger(AuditLog.LOGGER) instanceof Logger audit) audit.setLevel(level); }
+    }
 
     /** @param level as in the settings, such as {@code debug} */
     public static void apply(String level) {

@@ -131,6 +131,8 @@ final class NodeStart {
     }
 
     private Node start() {
+        FirstUser firstUser = FirstUser.of(effective);
+        LogLevels.audit(effective.getString("akkord.security.audit"));
         DataFolders data = DataFolders.open(settings.dataFolder(), settings.dataFolders(), settings.nodeId());
         folders = data;
         RememberedNodes remembered = RememberedNodes.read(data.path());
@@ -248,6 +250,9 @@ final class NodeStart {
         membership.takePart(self, control, partitions);
         LOG.debug("the node is registered with the controller");
         // not when the doors are open: logs may take long, and others may need this node to know where groups are
+        steps.await(
+                "making the first user",
+                firstUser.create(control.link(), cache, settings.bounds().startStepTimeout()));
         groups.startSoon();
         features.registered(data, image);
         features.once(Feature.TRANSACTIONS, transactions::startSoon);

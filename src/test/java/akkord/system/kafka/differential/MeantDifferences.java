@@ -35,6 +35,10 @@ final class MeantDifferences {
                     ALL_OF_A_NODE,
                     ".*/configs\\[(leader|follower)\\.replication\\.throttled\\.rate\\].*",
                     "Kafka does not list it"),
+            new Meant(
+                    ALL_OF_A_NODE,
+                    ".*/configs\\[(super\\.users|allow\\.everyone\\.if\\.no\\.acl\\.found)\\].*",
+                    "Kafka leaves these to its authorizer"),
             new Meant("log folders", ".*/partitionSize", "records that were deleted take no space any more"),
             new Meant(
                     ANY,

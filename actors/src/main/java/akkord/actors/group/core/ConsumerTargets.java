@@ -116,6 +116,7 @@ final class ConsumerTargets {
         if (!topics.isNews(image, former)) return;
         SortedMap<String, SubscribedTopic> wanted = wanted(image);
         List<String> changes = WantedTopics.changes(former, wanted);
+        if (changes.isEmpty() && hasLostRights(image, wanted)) changes = List.of("a member may no longer see a topic");
         if (changes.isEmpty()) return;
         changes.stream().limit(TOPICS_TOLD_MAX).forEach(change -> timeline.begin(change, nowMillis));
         setTarget(image, wanted, nowMillis);
@@ -123,6 +124,17 @@ final class ConsumerTargets {
 
     private SortedMap<String, SubscribedTopic> wanted(MetadataImage image) {
         return topics.of(profiles(), state.consumers().target(), image);
+    }
+
+    /** Others may still see the topic, so that the group as a whole wants the same as before. */
+    private boolean hasLostRights(MetadataImage image, SortedMap<String, SubscribedTopic> wanted) {
+        for (ConsumerMember member : state.consumers().all()) {
+            if (member.profile().subject() == null) continue;
+            List<TopicIdPartitions> share = state.consumers().target().of(member.id());
+            Candidate now = topics.candidate(member.profile(), member.instanceId(), share, wanted, image);
+            if (!share.stream().map(TopicIdPartitions::topic).allMatch(now.topics()::contains)) return true;
+        }
+        return false;
     }
 
     private List<MemberProfile> profiles() {

@@ -11,10 +11,15 @@ import akkord.protocol.door.kafka.handler.CurrentLeaders;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.door.kafka.handler.ShownChanges;
 import akkord.protocol.door.kafka.produce.ProduceRequests;
+import akkord.protocol.door.kafka.rights.RequestRights;
+import akkord.protocol.door.kafka.security.SecurityRequests;
 import akkord.protocol.door.kafka.setting.SettingRequests;
 import akkord.protocol.door.kafka.share.ShareRequests;
 import akkord.protocol.door.kafka.topic.TopicRequests;
 import akkord.protocol.door.kafka.transaction.TransactionRequests;
+import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.admin.SecurityAdmin;
+import akkord.protocol.security.authorization.AclAuthorizer;
 import akkord.protocol.share.ShareOffsets;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Every request kind that is served, with the versions that are honoured. A new kind is a handler and a row of its subject's
- * {@code ...Requests}.
+ * {@code ...Requests}, and a row of {@link RequestRights}.
  */
 public final class RequestTable implements RequestKinds {
 
@@ -40,6 +45,8 @@ public final class RequestTable implements RequestKinds {
         ShownChanges changes = new ShownChanges(context, topicWaitMax);
         ShareOffsets shareOffsets = new ShareOffsets(context::groups, context::shares);
         followers = new ReplicaFetchHandler(context, leaders, FetchRequests.fetches(context, leaders, current));
+        Authorizer authorizer = AclAuthorizer.of(context.settings(), context.metadata());
+        SecurityAdmin admin = new SecurityAdmin(context.controller(), context.metadata(), authorizer, topicWaitMax);
         rows = Stream.of(
                         ProduceRequests.rows(leaders, current),
                         TransactionRequests.rows(context, leaders),
@@ -50,8 +57,10 @@ public final class RequestTable implements RequestKinds {
                         TopicRequests.rows(context, leaders, changes, topicWaitMax),
                         SettingRequests.rows(context, changes),
                         SaslRequests.rows(),
+                        SecurityRequests.rows(context.metadata(), admin),
                         ClusterRequests.rows(context, this::rows))
                 .flatMap(List::stream)
+                .map(row -> authorizer.isEnabled() ? RequestRights.guarded(row, authorizer, context.metadata()) : row)
                 .toList();
         byKey = new RequestRow
                 [1 + rows.stream().mapToInt(row -> row.key().id).max().orElse(0)];

@@ -2,6 +2,8 @@ package akkord.actors.group.core.consumer;
 
 import akkord.protocol.group.GroupRequest.ConsumerHeartbeat;
 import akkord.protocol.group.GroupRequest.ShareHeartbeat;
+import akkord.protocol.security.AclSubject;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param topics names, in order
  * @param regex empty: none
  * @param assignor which one it would like; null: any
+ * @param subject whose ACLs say which topics {@code regex} may find; null: all
  */
 public record MemberProfile(
         @Nullable String rackId,
@@ -22,7 +25,20 @@ public record MemberProfile(
         int rebalanceTimeoutMillis,
         List<String> topics,
         String regex,
-        @Nullable String assignor) {
+        @Nullable String assignor,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AclSubject subject) {
+
+    /** Of a member whom no ACL limits. */
+    public MemberProfile(
+            @Nullable String rackId,
+            String clientId,
+            String clientHost,
+            int rebalanceTimeoutMillis,
+            List<String> topics,
+            String regex,
+            @Nullable String assignor) {
+        this(rackId, clientId, clientHost, rebalanceTimeoutMillis, topics, regex, assignor, null);
+    }
 
     private static final int AS_BEFORE = -1;
 
@@ -42,6 +58,7 @@ public record MemberProfile(
 
     /** With all that the heartbeat says anew. */
     public MemberProfile with(ConsumerHeartbeat heartbeat) {
+        String expression = Objects.requireNonNullElse(heartbeat.regex(), regex);
         return new MemberProfile(
                 heartbeat.rackId() == null ? rackId : heartbeat.rackId(),
                 heartbeat.clientId(),
@@ -50,8 +67,9 @@ public record MemberProfile(
                         ? rebalanceTimeoutMillis
                         : heartbeat.rebalanceTimeoutMillis(),
                 sorted(heartbeat.topics()),
-                Objects.requireNonNullElse(heartbeat.regex(), regex),
-                heartbeat.assignor() == null ? assignor : heartbeat.assignor());
+                expression,
+                heartbeat.assignor() == null ? assignor : heartbeat.assignor(),
+                expression.isEmpty() ? null : heartbeat.subject());
     }
 
     /** As above. */
@@ -72,6 +90,6 @@ public record MemberProfile(
 
     /** Whether the same topics are wanted. */
     public boolean wantsAs(MemberProfile other) {
-        return topics.equals(other.topics) && regex.equals(other.regex);
+        return topics.equals(other.topics) && regex.equals(other.regex) && Objects.equals(subject, other.subject);
     }
 }

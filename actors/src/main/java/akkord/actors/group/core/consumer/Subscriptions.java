@@ -3,6 +3,8 @@ package akkord.actors.group.core.consumer;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +28,9 @@ public final class Subscriptions {
     /** Names of topics, some of which may not be there. */
     public Set<String> topics(MemberProfile member, MetadataImage image) {
         Set<String> topics = new TreeSet<>(member.topics());
-        if (!member.regex().isEmpty()) topics.addAll(matching(member.regex(), image));
+        if (member.regex().isEmpty()) return topics;
+        Rights rights = Rights.of(member.subject(), image.security().acls());
+        for (String topic : matching(member.regex(), image)) if (rights.sees(Resource.topic(topic))) topics.add(topic);
         return topics;
     }
 

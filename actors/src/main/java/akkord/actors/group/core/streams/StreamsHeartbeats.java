@@ -60,6 +60,7 @@ final class StreamsHeartbeats {
         }
         Topology brought = beat.memberEpoch() == StreamsHeartbeat.JOINS ? beat.topology() : null;
         Refusal why = brought != null ? joinProblem(beat, brought) : problem(beat);
+        if (why == null) targets.heardFrom(beat.subject());
         if (why != null) port.answer(to, StreamsHeartbeatSeen.refused(why));
         else if (brought != null) join(beat, brought, to, now);
         else goOn(beat, to, now);

@@ -9,6 +9,9 @@ import akkord.protocol.group.streams.TaskIds;
 import akkord.protocol.group.streams.Tasks;
 import akkord.protocol.group.streams.Topology;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.security.AclSubject;
+import akkord.protocol.security.Acls;
+import akkord.protocol.security.Rights;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,11 @@ final class StreamsTargets {
 
     /** Why topics of the application's own could not be made, by name. */
     private Map<String, String> refused = Map.of();
+
+    /** Topics are made with the rights of the member heard last; none before the first, after a restart of the coordinator. */
+    private @Nullable Function<Acls, Rights> maker;
+
+    private List<String> forbidden = List.of();
 
     StreamsTargets(
             StreamsGroup group,
@@ -83,6 +92,10 @@ final class StreamsTargets {
     /** After a restart of the coordinator: whether somebody waits who has no place in the target. */
     void recovered(long nowMillis) {
         if (waits()) newcomersDueMillis = nowMillis;
+    }
+
+    void heardFrom(@Nullable AclSubject member) {
+        maker = acls -> Rights.of(member, acls);
     }
 
     private boolean waits() {
@@ -212,16 +225,25 @@ final class StreamsTargets {
     @Nullable
     StreamsStatus problem() {
         StreamsStatus problem = group.target().problem();
-        if (!isMissingOwn(problem) || problem == null || refused.isEmpty()) return problem;
+        if (!isMissingOwn(problem) || problem == null) return problem;
+        if (!forbidden.isEmpty())
+            return new StreamsStatus(
+                    problem.kind(), problem.detail() + "; not authorized: this needs CREATE on " + forbidden);
+        if (refused.isEmpty()) return problem;
         return new StreamsStatus(problem.kind(), problem.detail() + "; refused: " + new TreeMap<>(refused));
     }
 
     private void make(PartitionPlan plan, long nowMillis) {
         boolean underWay = plan.missing().equals(asked) && nowMillis < makeAgainMillis;
-        if (plan.missing().isEmpty() || underWay) return;
+        if (plan.missing().isEmpty() || underWay || maker == null) return;
         asked = plan.missing();
         makeAgainMillis = nowMillis + MAKE_AGAIN_MILLIS;
-        port.makeTopics(plan.missing());
+        Rights rights = maker.apply(metadata.get().security().acls());
+        forbidden = asked.stream()
+                .map(InternalTopic::name)
+                .filter(name -> !rights.authorizeCreation(name))
+                .toList();
+        if (forbidden.isEmpty()) port.makeTopics(asked);
     }
 
     private Map<String, Tasks> shares(PartitionPlan plan) {

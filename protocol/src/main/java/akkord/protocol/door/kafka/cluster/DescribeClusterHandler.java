@@ -39,7 +39,8 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
                 .setClusterId(image.clusterId())
                 .setControllerId(image.controllerNode())
                 .setEndpointType(BROKERS)
-                .setClusterAuthorizedOperations(Operations.CLUSTER.bits(request.includeClusterAuthorizedOperations()));
+                .setClusterAuthorizedOperations(
+                        Operations.onCluster(request.includeClusterAuthorizedOperations(), call.rights()));
         for (NodeImage node : new TreeMap<>(image.nodes()).values()) {
             boolean fenced = !node.status().serves() && node.id() != context.nodeId();
             if (!fenced || request.includeFencedBrokers())

@@ -1,6 +1,7 @@
 package akkord.protocol.door.kafka.connection;
 
 import akkord.protocol.security.Caller;
+import akkord.protocol.security.Rights;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeMap;
@@ -10,6 +11,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -49,6 +52,9 @@ public final class Call {
     private volatile boolean abandoned;
     private @Nullable ThrottledCall throttled;
     private boolean bytesReleased;
+    private Rights rights = Rights.ALL;
+    private @Nullable Predicate<String> usableTopics;
+    private @Nullable Consumer<ApiMessage> amendment;
     private @Nullable Runnable onHurry;
 
     Call(Connection connection, RequestRow kind, ByteBuf frame, RequestDecoder.Decoded decoded) {
@@ -144,12 +150,43 @@ public final class Call {
         return frame::release;
     }
 
+    /** What the caller may do; everything, on a node without an authorizer. */
+    public Rights rights() {
+        return rights;
+    }
+
+    /** Whether the caller has the right on the topic that this kind of request needs, as the ACLs are now. */
+    public boolean mayUse(String topic) {
+        return usableTopics == null || usableTopics.test(topic);
+    }
+
+    /** This and the next two are for the request's guard, before the handler runs. */
+    public void restrict(Rights to) {
+        rights = to;
+    }
+
+    public void restrictTopics(Predicate<String> usable) {
+        usableTopics = usable;
+    }
+
+    /** {@code change} is made to the answer before it is sent; not to that of {@link #fail}, which only repeats the request. */
+    public void amendAnswer(Consumer<ApiMessage> change) {
+        amendment = amendment == null ? change : amendment.andThen(change);
+    }
+
     public void answer(ApiMessage response) {
         answer(response, NOTHING);
     }
 
     /** @param ifUnsent run instead of sending, when the client is gone: frees what {@code response} holds */
     public void answer(ApiMessage response, Runnable ifUnsent) {
+        try {
+            if (amendment != null) amendment.accept(response);
+        } catch (RuntimeException fault) {
+            ifUnsent.run();
+            hangUp("the answer to its " + kind.key().name + " request could not be checked: " + fault);
+            return;
+        }
         end(new Outcome.Answer(response, version, ifUnsent));
     }
 
@@ -180,7 +217,7 @@ public final class Call {
             return;
         }
         if (response == null) hangUp("its " + kind.key().name + " request failed and wants no answer");
-        else answer(response.data());
+        else end(new Outcome.Answer(response.data(), version, NOTHING));
     }
 
     /** Nobody waits for the answer any more. */

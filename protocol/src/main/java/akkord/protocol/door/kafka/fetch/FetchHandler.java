@@ -30,14 +30,14 @@ final class FetchHandler implements RequestHandler<FetchRequestData> {
     public void handle(Call call, FetchRequestData request) {
         // A client that closes waits for this answer, which comes after that of its last, waiting fetch.
         if (request.sessionEpoch() == FetchPlan.EPOCH_FINAL && request.topics().isEmpty()) call.hurryEarlier();
-        FetchPlan plan = FetchPlan.of(request, call.version(), sessions, System.nanoTime());
+        FetchPlan plan = FetchPlan.of(request, call.version(), call.caller().principal(), sessions, System.nanoTime());
         FetchAnswer answer = new FetchAnswer(call, plan, current);
         if (plan.error() != Errors.NONE) {
             call.answer(new FetchResponseData().setErrorCode(plan.error().code()));
             return;
         }
         FetchTerms terms = FetchTerms.of(request, context.settings().fetchBytesMax());
-        FetchRound pass = new FetchRound(leaders, terms).run(plan.targets());
+        FetchRound pass = new FetchRound(leaders, terms, call::mayUse).run(plan.targets());
         if (pass.isEnough() || terms.waitMillisMax() == 0 || plan.targets().isEmpty()) answer.send(pass);
         else WaitingFetch.begin(call, answer, leaders, terms, plan.targets(), pass);
     }

@@ -4,6 +4,7 @@ import akkord.protocol.door.kafka.handler.PartitionKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -29,20 +30,23 @@ public record FetchPlan(Errors error, @Nullable FetchSession session, boolean in
         return session == null ? NO_SESSION : session.id();
     }
 
-    static FetchPlan of(FetchRequestData request, short version, FetchSessions sessions, long nowNanos) {
+    static FetchPlan of(
+            FetchRequestData request, short version, String principal, FetchSessions sessions, long nowNanos) {
         boolean byId = version >= BY_ID_FROM;
         int epoch = request.sessionEpoch();
-        if (epoch != EPOCH_NEW && epoch != EPOCH_FINAL) return next(request, byId, sessions, nowNanos);
-        if (request.sessionId() != NO_SESSION) sessions.close(request.sessionId());
+        if (epoch != EPOCH_NEW && epoch != EPOCH_FINAL) return next(request, byId, principal, sessions, nowNanos);
+        if (request.sessionId() != NO_SESSION)
+            own(request, principal, sessions).ifPresent(old -> sessions.close(old.id()));
         List<FetchTarget> targets = targets(request);
         FetchSession session = epoch == EPOCH_NEW && !targets.isEmpty()
-                ? sessions.open(byId, targets, nowNanos).orElse(null)
+                ? sessions.open(principal, byId, targets, nowNanos).orElse(null)
                 : null;
         return new FetchPlan(Errors.NONE, session, false, targets);
     }
 
-    private static FetchPlan next(FetchRequestData request, boolean byId, FetchSessions sessions, long nowNanos) {
-        FetchSession session = sessions.find(request.sessionId()).orElse(null);
+    private static FetchPlan next(
+            FetchRequestData request, boolean byId, String principal, FetchSessions sessions, long nowNanos) {
+        FetchSession session = own(request, principal, sessions).orElse(null);
         if (session == null) return refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
         if (session.isById() != byId) return refused(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
         if (!session.advance(request.sessionEpoch(), request, nowNanos))
@@ -52,6 +56,11 @@ public record FetchPlan(Errors error, @Nullable FetchSession session, boolean in
         // Everything was forgotten: the session ends, and the client hears it by the id 0.
         sessions.close(session.id());
         return new FetchPlan(Errors.NONE, null, false, targets);
+    }
+
+    /** The session of somebody else would tell which topics it reads. */
+    private static Optional<FetchSession> own(FetchRequestData request, String principal, FetchSessions sessions) {
+        return sessions.find(request.sessionId()).filter(session -> session.isOf(principal));
     }
 
     private static FetchPlan refused(Errors error) {

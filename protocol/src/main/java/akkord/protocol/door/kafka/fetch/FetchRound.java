@@ -10,6 +10,7 @@ import akkord.protocol.partition.PartitionView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -23,6 +24,7 @@ public final class FetchRound {
 
     private final Leaders leaders;
     private final FetchTerms terms;
+    private final Predicate<String> readable;
     private final List<Read> reads = new ArrayList<>();
     private long bytes;
     private boolean cutShort;
@@ -33,7 +35,8 @@ public final class FetchRound {
     /** One partition's part of the answer, and what it was read from. */
     record Read(FetchTarget target, PartitionData data, Leaders.Found found) {}
 
-    FetchRound(Leaders leaders, FetchTerms terms) {
+    FetchRound(Leaders leaders, FetchTerms terms, Predicate<String> readable) {
+        this.readable = readable;
         this.leaders = leaders;
         this.terms = terms;
     }
@@ -81,7 +84,7 @@ public final class FetchRound {
     }
 
     private Leaders.Found find(FetchTarget target) {
-        return leaders.find(target.key(), target.wanted().currentLeaderEpoch());
+        return leaders.find(target.key(), target.wanted().currentLeaderEpoch(), readable);
     }
 
     private void read(Leaders.Found.Leader leader, FetchPartition wanted, PartitionData data) {

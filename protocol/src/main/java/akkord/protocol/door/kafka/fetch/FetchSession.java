@@ -19,13 +19,15 @@ import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 final class FetchSession {
 
     private final int id;
+    private final String owner;
     private final boolean byId;
     private final Map<PartitionKey, FetchTarget> targets = new LinkedHashMap<>();
     private int nextEpoch = 1;
     private long lastUsedNanos;
 
-    FetchSession(int id, boolean byId, List<FetchTarget> first, long nowNanos) {
+    FetchSession(int id, String owner, boolean byId, List<FetchTarget> first, long nowNanos) {
         this.id = id;
+        this.owner = owner;
         this.byId = byId;
         this.lastUsedNanos = nowNanos;
         first.forEach(target -> targets.put(target.key(), target));
@@ -33,6 +35,10 @@ final class FetchSession {
 
     int id() {
         return id;
+    }
+
+    boolean isOf(String principal) {
+        return owner.equals(principal);
     }
 
     /** Whether its topics are named by id. */

@@ -27,9 +27,9 @@ final class FetchSessions {
         return Optional.ofNullable(sessions.get(id));
     }
 
-    synchronized Optional<FetchSession> open(boolean byId, List<FetchTarget> targets, long nowNanos) {
+    synchronized Optional<FetchSession> open(String principal, boolean byId, List<FetchTarget> targets, long nowNanos) {
         if (sessions.size() >= sessionsMax && !makeRoom(nowNanos)) return Optional.empty();
-        FetchSession session = new FetchSession(freeId(), byId, targets, nowNanos);
+        FetchSession session = new FetchSession(freeId(), principal, byId, targets, nowNanos);
         sessions.put(session.id(), session);
         return Optional.of(session);
     }

@@ -59,7 +59,7 @@ final class WaitingFetch {
     private void readAgain() {
         if (call.isAbandoned()) return;
         try {
-            FetchRound round = new FetchRound(leaders, terms).run(targets);
+            FetchRound round = new FetchRound(leaders, terms, call::mayUse).run(targets);
             if (round.isEnough() || wait.isOver()) answer.send(round);
             else await(round);
         } catch (RuntimeException fault) {

@@ -98,7 +98,8 @@ final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGrou
                 request.subscribedTopicNames(),
                 request.subscribedTopicRegex(),
                 request.serverAssignor(),
-                owned(request));
+                owned(request),
+                call.rights().subject());
     }
 
     private static @Nullable List<TopicIdPartitions> owned(ConsumerGroupHeartbeatRequestData request) {

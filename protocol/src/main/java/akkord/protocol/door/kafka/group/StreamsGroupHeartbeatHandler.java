@@ -129,7 +129,8 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
                 tags(request.clientTags()),
                 offsets(request.taskOffsets()),
                 offsets(request.taskEndOffsets()),
-                request.shutdownApplication());
+                request.shutdownApplication(),
+                call.rights().subject());
     }
 
     /** Null unless all three kinds are said. */

@@ -9,6 +9,7 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LogAnswer;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.PartitionView;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -64,9 +65,15 @@ public final class Leaders {
 
     /** As {@link #find(TopicPartition, TopicId, int)}, of a partition as a fetch names it. */
     public Found find(PartitionKey key, int epoch) {
+        return find(key, epoch, topic -> true);
+    }
+
+    /** @param usable whether the caller may use a topic; of others it does not learn whether they exist */
+    public Found find(PartitionKey key, int epoch, Predicate<String> usable) {
         boolean byId = key.topic().isEmpty();
         String name = byId ? name(key.id()) : key.topic();
         if (name == null) return new Found.Refused(Errors.UNKNOWN_TOPIC_ID);
+        if (!usable.test(name)) return new Found.Refused(Errors.TOPIC_AUTHORIZATION_FAILED);
         return find(new TopicPartition(name, key.partition()), byId ? key.id() : null, epoch);
     }
 

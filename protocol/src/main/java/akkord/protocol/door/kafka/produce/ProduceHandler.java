@@ -50,10 +50,18 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
         for (TopicProduceData topic : request.topicData()) {
             TopicId id = call.version() >= BY_ID_FROM ? Ids.ours(topic.topicId()) : null;
             String name = id == null ? topic.name() : leaders.name(id);
+            boolean denied = name != null && !call.mayUse(name);
             for (PartitionProduceData data : topic.partitionData()) {
                 PartitionProduceResponse slot = answer.slot(topic, data.index());
                 Place place = new Place(topic.name(), Ids.ours(topic.topicId()), data.index());
-                append(call, new ProduceTarget(place, name, id, acks, deadlineMillis, transaction), data, slot, answer);
+                if (denied) answer.refuse(slot, Errors.TOPIC_AUTHORIZATION_FAILED, null);
+                else
+                    append(
+                            call,
+                            new ProduceTarget(place, name, id, acks, deadlineMillis, transaction),
+                            data,
+                            slot,
+                            answer);
             }
         }
         answer.allAsked();

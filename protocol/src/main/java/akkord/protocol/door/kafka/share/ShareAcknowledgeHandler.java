@@ -57,7 +57,11 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
         // What its member waits for is not to be acquired for a session that ends now.
         if (ends) call.hurryEarlier();
         door.acknowledging()
-                .acknowledge(session.member(), batches(request), AckRules.of(call.version(), request.isRenewAck()))
+                .acknowledge(
+                        session.member(),
+                        batches(request),
+                        AckRules.of(call.version(), request.isRenewAck()),
+                        call::mayUse)
                 .thenAccept(outcomes -> {
                     if (ends) door.endings().end(session);
                     call.answer(response(call, outcomes)

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,9 +48,9 @@ final class ShareAcknowledging {
      * @param batches of each partition, as they came
      */
     CompletionStage<Map<PartitionKey, Outcome>> acknowledge(
-            ShareMember member, Map<PartitionKey, List<AckBatch>> batches, AckRules rules) {
+            ShareMember member, Map<PartitionKey, List<AckBatch>> batches, AckRules rules, Predicate<String> readable) {
         Map<PartitionKey, CompletableFuture<Outcome>> outcomes = new LinkedHashMap<>();
-        batches.forEach((key, named) -> outcomes.put(key, acknowledge(member, key, named, rules)));
+        batches.forEach((key, named) -> outcomes.put(key, acknowledge(member, key, named, rules, readable)));
         return CompletableFuture.allOf(outcomes.values().toArray(CompletableFuture[]::new))
                 .thenApply(all -> {
                     Map<PartitionKey, Outcome> done = new LinkedHashMap<>();
@@ -59,8 +60,8 @@ final class ShareAcknowledging {
     }
 
     private CompletableFuture<Outcome> acknowledge(
-            ShareMember member, PartitionKey key, List<AckBatch> batches, AckRules rules) {
-        Errors problem = rules.allow(batches) ? problem(key) : Errors.INVALID_REQUEST;
+            ShareMember member, PartitionKey key, List<AckBatch> batches, AckRules rules, Predicate<String> readable) {
+        Errors problem = rules.allow(batches) ? problem(key, readable) : Errors.INVALID_REQUEST;
         if (problem != Errors.NONE) return CompletableFuture.completedFuture(Outcome.refused(problem));
         if (batches.isEmpty()) return CompletableFuture.completedFuture(Outcome.DONE);
         ShareKey share = member.share(key);
@@ -71,10 +72,10 @@ final class ShareAcknowledging {
                 .toCompletableFuture();
     }
 
-    private Errors problem(PartitionKey key) {
+    private Errors problem(PartitionKey key, Predicate<String> readable) {
         String name = leaders.name(key.id());
         if (name == null) return Errors.UNKNOWN_TOPIC_ID;
-        return leaders.find(key, Leaders.ANY_EPOCH) instanceof Leaders.Found.Refused refused
+        return leaders.find(key, Leaders.ANY_EPOCH, readable) instanceof Leaders.Found.Refused refused
                 ? refused.why()
                 : Errors.NONE;
     }

@@ -81,7 +81,11 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
         if (request.shareSessionEpoch() == ShareFetchPlan.EPOCH_NEW)
             door.endings().watch(call);
         CompletionStage<Map<PartitionKey, ShareAcknowledging.Outcome>> acknowledged = door.acknowledging()
-                .acknowledge(session.member(), batches(request), AckRules.of(call.version(), request.isRenewAck()));
+                .acknowledge(
+                        session.member(),
+                        batches(request),
+                        AckRules.of(call.version(), request.isRenewAck()),
+                        call::mayUse);
         ShareGroups.Settings settings = door.groups().settings(request.groupId());
         ShareTerms terms = ShareTerms.of(request, context.settings().fetchBytesMax(), settings.isolation());
         boolean ends = request.shareSessionEpoch() == ShareFetchPlan.EPOCH_FINAL;

@@ -157,7 +157,7 @@ final class ShareFetchRound {
     }
 
     private void ask(PartitionKey key, int recordsMax, List<Asked> asked) {
-        Leaders.Found found = reader.leaders().find(key, Leaders.ANY_EPOCH);
+        Leaders.Found found = reader.leaders().find(key, Leaders.ANY_EPOCH, call::mayUse);
         if (found instanceof Leaders.Found.Refused refused) refuse(key, refused.why(), null);
         if (!(found instanceof Leaders.Found.Leader leader)) return;
         PartitionView view = leader.view();

@@ -6,6 +6,8 @@ import akkord.protocol.controller.ControllerCommand.NewTopic;
 import akkord.protocol.controller.ControllerCommand.TopicResult;
 import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
 import java.util.List;
@@ -32,20 +34,24 @@ final class AutoCreation {
     }
 
     /** Completes when they serve, with why those that are still missing could not be made. */
-    CompletionStage<Map<String, Errors>> create(List<String> names, EventExecutor timer) {
+    CompletionStage<Map<String, Errors>> create(List<String> names, Rights rights, EventExecutor timer) {
+        Map<String, Errors> failures = new HashMap<>();
+        for (String name : names)
+            if (!rights.sees(Resource.topic(name)) || !rights.authorizeCreation(name))
+                failures.put(name, Errors.TOPIC_AUTHORIZATION_FAILED);
         List<NewTopic> topics = names.stream()
                 .distinct()
-                .filter(name -> TopicName.refusal(name).isEmpty())
+                .filter(name -> TopicName.refusal(name).isEmpty() && !failures.containsKey(name))
                 .map(name -> new NewTopic(name, DEFAULT, DEFAULT, List.of(), Map.of(), false))
                 .toList();
-        if (topics.isEmpty()) return CompletableFuture.completedFuture(Map.of());
+        if (topics.isEmpty()) return CompletableFuture.completedFuture(failures);
         return context.controller()
                 .<TopicResults>ask(replyTo -> new CreateTopics(topics, false, replyTo))
-                .thenCompose(results -> whenServing(results, timer));
+                .thenCompose(results -> whenServing(results, failures, timer));
     }
 
-    private CompletionStage<Map<String, Errors>> whenServing(TopicResults results, EventExecutor timer) {
-        Map<String, Errors> failures = new HashMap<>();
+    private CompletionStage<Map<String, Errors>> whenServing(
+            TopicResults results, Map<String, Errors> failures, EventExecutor timer) {
         long version = 0;
         for (TopicResult result : results.results()) {
             version = Math.max(version, result.version());

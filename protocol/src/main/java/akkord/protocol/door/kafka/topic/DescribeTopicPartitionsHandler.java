@@ -9,6 +9,7 @@ import akkord.protocol.door.kafka.handler.Operations;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.Resource;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
@@ -51,6 +52,11 @@ final class DescribeTopicPartitionsHandler implements RequestHandler<DescribeTop
                 1, Math.min(request.responsePartitionLimit(), context.settings().integer(LIMIT)));
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
         for (String name : names(request, image).tailSet(fromTopic)) {
+            boolean named = !request.topics().isEmpty();
+            if (!(named ? call.mayUse(name) : call.rights().sees(Resource.topic(name)))) {
+                if (named) response.topics().add(denied(name));
+                continue;
+            }
             int first = name.equals(fromTopic) ? fromPartition : 0;
             if (room <= 0) {
                 response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(first));
@@ -59,7 +65,16 @@ final class DescribeTopicPartitionsHandler implements RequestHandler<DescribeTop
             room -= describe(image, name, first, room, response);
             if (response.nextCursor() != null) break;
         }
+        for (DescribeTopicPartitionsResponseTopic topic : response.topics())
+            topic.setTopicAuthorizedOperations(Operations.narrowed(
+                    topic.topicAuthorizedOperations(), call.rights(), Resource.topic(topic.name())));
         call.answer(response);
+    }
+
+    private static DescribeTopicPartitionsResponseTopic denied(String name) {
+        return new DescribeTopicPartitionsResponseTopic()
+                .setName(name)
+                .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }
 
     private static boolean isAsked(DescribeTopicPartitionsRequestData request, String topic) {

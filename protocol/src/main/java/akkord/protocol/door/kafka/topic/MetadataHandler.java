@@ -9,6 +9,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.Resource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,7 +46,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
         boolean all = request.topics() == null
                 || (call.version() <= EMPTY_MEANS_ALL_UNTIL && request.topics().isEmpty());
         if (all) {
-            answer(call, request, allTopics(request));
+            answer(call, request, allTopics(call, request));
             return;
         }
         if (call.version() < BY_ID_FROM && request.topics().stream().anyMatch(MetadataHandler::isById)) {
@@ -57,7 +58,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
             answer(call, request, asked(call, request, Map.of()));
             return;
         }
-        autoCreation.create(missing, call.eventLoop()).whenComplete((failures, fault) -> {
+        autoCreation.create(missing, call.rights(), call.eventLoop()).whenComplete((failures, fault) -> {
             if (fault != null) call.fail(Failures.exception(fault));
             else answer(call, request, asked(call, request, failures));
         });
@@ -71,11 +72,12 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
         return missing;
     }
 
-    private List<MetadataResponseTopic> allTopics(MetadataRequestData request) {
+    private List<MetadataResponseTopic> allTopics(Call call, MetadataRequestData request) {
         MetadataImage image = context.metadata().image();
         List<MetadataResponseTopic> topics = new ArrayList<>(image.topics().size());
         for (TopicImage topic : image.topics().values())
-            topics.add(descriptions.of(image, topic, request.includeTopicAuthorizedOperations()));
+            if (call.rights().sees(Resource.topic(topic.name())))
+                topics.add(narrowed(call, descriptions.of(image, topic, request.includeTopicAuthorizedOperations())));
         return topics;
     }
 
@@ -86,13 +88,26 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
         Set<MetadataRequestTopic> once = new LinkedHashSet<>(request.topics());
         for (MetadataRequestTopic topic : once) {
             String name = topic.name();
-            topics.add(
-                    name == null || isById(topic)
-                            ? descriptions.byId(image, topic.topicId(), request.includeTopicAuthorizedOperations())
-                            : descriptions.byName(
-                                    image, name, failures.get(name), request.includeTopicAuthorizedOperations()));
+            MetadataResponseTopic described = name == null || isById(topic)
+                    ? descriptions.byId(image, topic.topicId(), request.includeTopicAuthorizedOperations())
+                    : descriptions.byName(image, name, failures.get(name), request.includeTopicAuthorizedOperations());
+            if (described.name() == null) topics.add(described);
+            else topics.add(call.mayUse(described.name()) ? narrowed(call, described) : denied(topic));
         }
         return topics;
+    }
+
+    private static MetadataResponseTopic narrowed(Call call, MetadataResponseTopic topic) {
+        return topic.setTopicAuthorizedOperations(
+                Operations.narrowed(topic.topicAuthorizedOperations(), call.rights(), Resource.topic(topic.name())));
+    }
+
+    /** Repeats what was asked: no name for an id, and for a name not whether the topic exists. */
+    private static MetadataResponseTopic denied(MetadataRequestTopic asked) {
+        return new MetadataResponseTopic()
+                .setName(isById(asked) ? null : asked.name())
+                .setTopicId(asked.topicId())
+                .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }
 
     private static boolean isById(MetadataRequestTopic topic) {
@@ -104,7 +119,8 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
         MetadataResponseData response = new MetadataResponseData()
                 .setClusterId(image.clusterId())
                 .setControllerId(image.controllerNode())
-                .setClusterAuthorizedOperations(Operations.CLUSTER.bits(request.includeClusterAuthorizedOperations()));
+                .setClusterAuthorizedOperations(
+                        Operations.onCluster(request.includeClusterAuthorizedOperations(), call.rights()));
         // A client that is sent to a frozen node waits there for nothing; that this one answers, it sees.
         for (NodeImage node : new TreeMap<>(image.nodes()).values())
             if (node.status().serves() || node.id() == context.nodeId())

@@ -2,6 +2,7 @@ package akkord.protocol.door.kafka.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ final class FetchSessionsTest {
     private final FetchSessions sessions = new FetchSessions(2);
 
     private FetchSession open(long nowNanos) {
-        return sessions.open(false, List.of(), nowNanos).orElseThrow();
+        return sessions.open(Caller.ANONYMOUS, false, List.of(), nowNanos).orElseThrow();
     }
 
     /** Many, as which one a map of random ids gives first is chance. */
@@ -25,10 +26,12 @@ final class FetchSessionsTest {
         FetchSessions many = new FetchSessions(50);
         List<FetchSession> all = new ArrayList<>();
         for (int i = 0; i < 50; i++)
-            all.add(many.open(false, List.of(), i == 31 ? 0 : 1).orElseThrow());
+            all.add(many.open(Caller.ANONYMOUS, false, List.of(), i == 31 ? 0 : 1)
+                    .orElseThrow());
         FetchSession used = all.get(7);
         used.advance(1, new FetchRequestData(), 5);
-        FetchSession newest = many.open(false, List.of(), UNUSED_NANOS + 10).orElseThrow();
+        FetchSession newest =
+                many.open(Caller.ANONYMOUS, false, List.of(), UNUSED_NANOS + 10).orElseThrow();
         for (FetchSession session : all)
             assertThat(many.find(session.id()).isPresent()).isEqualTo(session != all.get(31));
         assertThat(many.find(newest.id())).contains(newest);
@@ -41,8 +44,10 @@ final class FetchSessionsTest {
         FetchSession other = open(0);
         one.advance(1, new FetchRequestData(), 100);
         other.advance(1, new FetchRequestData(), 100);
-        assertThat(sessions.open(false, List.of(), 100 + UNUSED_NANOS)).isEmpty();
-        assertThat(sessions.open(false, List.of(), 101 + UNUSED_NANOS)).isPresent();
+        assertThat(sessions.open(Caller.ANONYMOUS, false, List.of(), 100 + UNUSED_NANOS))
+                .isEmpty();
+        assertThat(sessions.open(Caller.ANONYMOUS, false, List.of(), 101 + UNUSED_NANOS))
+                .isPresent();
         assertThat(sessions.size()).isEqualTo(2);
     }
 }

@@ -1,0 +1,29 @@
+package akkord.protocol.door.kafka.security;
+
+import akkord.protocol.door.kafka.connection.Call;
+import akkord.protocol.door.kafka.connection.RequestHandler;
+import akkord.protocol.security.admin.SecurityAdmin;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
+
+/** CreateAcls. One that is there already counts as made. */
+final class CreateAclsHandler implements RequestHandler<CreateAclsRequestData> {
+    private final SecurityAdmin admin;
+
+    CreateAclsHandler(SecurityAdmin admin) {
+        this.admin = admin;
+    }
+
+    @Override
+    public void handle(Call call, CreateAclsRequestData request) {
+        Outcome.ofEach(request.creations(), WireAcls::acl, admin::createAcls)
+                .thenApply(outcomes ->
+                        outcomes.stream().map(CreateAclsHandler::result).toList())
+                .thenAccept(results -> call.answer(new CreateAclsResponseData().setResults(results)));
+    }
+
+    private static AclCreationResult result(Outcome<?> outcome) {
+        return new AclCreationResult().setErrorCode(outcome.code()).setErrorMessage(outcome.message());
+    }
+}

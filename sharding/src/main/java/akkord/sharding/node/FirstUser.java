@@ -1,0 +1,63 @@
+package akkord.sharding.node;
+
+import akkord.protocol.controller.ControllerAccess;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.User;
+import akkord.protocol.security.admin.SecurityAdmin;
+import com.typesafe.config.Config;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The user that a cluster without users is given at a node's start, so that somebody can log in and make the others. */
+final class FirstUser {
+    private static final String BLOCK = "akkord.security.first-user";
+    private static final Logger LOG = LoggerFactory.getLogger(FirstUser.class);
+
+    private final String name;
+    private final String password;
+
+    private FirstUser(String name, String password) {
+        this.name = name;
+        this.password = password;
+    }
+
+    /** @throws StartFailedException where the settings say only half */
+    static FirstUser of(Config effective) {
+        Config block = effective.getConfig(BLOCK);
+        String name = block.getString("name");
+        String file = block.getString("password-file");
+        String password = file.isEmpty() ? block.getString("password") : firstLine(Path.of(file));
+        if (name.isEmpty() != password.isEmpty())
+            throw new StartFailedException(BLOCK + " needs both a name and a password or password-file, or neither");
+        return new FirstUser(name, password);
+    }
+
+    private static String firstLine(Path file) {
+        try {
+            return Files.readString(file).lines().findFirst().orElse("");
+        } catch (IOException unreadable) {
+            throw new StartFailedException(BLOCK + ".password-file cannot be read: " + file, unreadable);
+        }
+    }
+
+    /** Completes when this node's image has a user. A refusal does not end the start: in an upgrade, users come with the last node. */
+    CompletionStage<?> create(ControllerAccess controller, MetadataCache metadata, Duration shownWithin) {
+        if (name.isEmpty() || !metadata.image().security().users().isEmpty())
+            return CompletableFuture.completedFuture(List.of());
+        return new SecurityAdmin(controller, metadata, Authorizer.NONE, shownWithin)
+                .createFirstUser(User.withPassword(name, password))
+                .thenAccept(results -> {
+                    Refusal why = results.get(0).why();
+                    if (why != null) LOG.warn("the first user, {}, was not made: {}", name, why.message());
+                });
+    }
+}
