@@ -24,9 +24,11 @@ final class ConnectWorker implements AutoCloseable {
     private final String servers;
     private final String name;
     private final int port;
+    private final List<String> moreSettings;
     private @Nullable Process process;
 
-    ConnectWorker(Path folder, String servers, int number) {
+    ConnectWorker(Path folder, String servers, int number, String... moreSettings) {
+        this.moreSettings = List.of(moreSettings);
         this.folder = folder;
         this.servers = servers;
         this.name = "worker-" + number;
@@ -97,6 +99,7 @@ final class ConnectWorker implements AutoCloseable {
                 "heartbeat.interval.ms=1000",
                 "offset.flush.interval.ms=500",
                 "plugin.discovery=only_scan",
+                String.join("\n", moreSettings),
                 "");
     }
 

@@ -22,7 +22,7 @@ public record KafkaTools(String server) {
         return run(PACKAGE + "TopicCommand", arguments);
     }
 
-    Ran configs(String... arguments) {
+    public Ran configs(String... arguments) {
         return run("kafka.admin.ConfigCommand", arguments);
     }
 
@@ -45,7 +45,7 @@ public record KafkaTools(String server) {
     }
 
     /** @param name in Kafka's package of tools */
-    Ran tool(String name, String... arguments) {
+    public Ran tool(String name, String... arguments) {
         return run(PACKAGE + name, arguments);
     }
 

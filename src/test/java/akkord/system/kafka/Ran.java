@@ -42,12 +42,12 @@ public record Ran(List<String> command, int exitCode, String out, String err) {
         }
     }
 
-    Ran succeeded() {
+    public Ran succeeded() {
         if (exitCode != 0) throw new AssertionError(this + " should have succeeded");
         return this;
     }
 
-    Ran failed() {
+    public Ran failed() {
         if (exitCode == 0) throw new AssertionError(this + " should have failed");
         return this;
     }

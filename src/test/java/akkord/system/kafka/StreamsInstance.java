@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** One instance of the application in {@code src/test/clients/kafka-streams}, in a process of its own. */
-final class StreamsInstance implements AutoCloseable {
+public final class StreamsInstance implements AutoCloseable {
 
     private static final int END_SECONDS_MAX = 60;
 
@@ -24,7 +24,7 @@ final class StreamsInstance implements AutoCloseable {
     }
 
     /** @param folder for its state, which the next instance there finds */
-    static StreamsInstance start(Path folder, String topic, String... settings) {
+    public static StreamsInstance start(Path folder, String topic, String... settings) {
         Path source = Akkord.home().resolve("src/test/clients/kafka-streams/Totals.java");
         Path clients = Akkord.home().resolve("src/test/target/clients");
         String jars = ClientProcess.jars(clients.resolve("kafka-streams")) + ":"
@@ -48,7 +48,7 @@ final class StreamsInstance implements AutoCloseable {
     }
 
     /** All that it has said so far. */
-    String log() {
+    public String log() {
         try {
             return Files.readString(log, StandardCharsets.UTF_8);
         } catch (IOException unreadable) {

@@ -22,7 +22,9 @@ public final class LogLevels {
                                 "akkord.security.audit is \"" + which + "\", expected none, refused or all");
                 };
         // another thread may be starting the logging, under this lock: until then loggers are stand-ins without a level
-synchronized (LoggerFactory.class) { if (LoggerFactory.getLogger(AuditLog.LOGGER) instanceof Logger audit) audit.setLevel(level); }
+        synchronized (LoggerFactory.class) {
+            if (LoggerFactory.getLogger(AuditLog.LOGGER) instanceof Logger audit) audit.setLevel(level);
+        }
     }
 
     /** @param level as in the settings, such as {@code debug} */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -38,8 +39,13 @@ final class Peer implements AutoCloseable {
     private int asked;
 
     Peer(String name, int port) throws IOException {
+        this(name, port, "127.0.0.1");
+    }
+
+    /** @param from an address of the loopback interface */
+    Peer(String name, int port, String from) throws IOException {
         this.name = name;
-        this.socket = new Socket("127.0.0.1", port);
+        this.socket = new Socket("127.0.0.1", port, InetAddress.getByName(from), 0);
         socket.setSoTimeout(PATIENCE_MILLIS);
         socket.setTcpNoDelay(true);
     }

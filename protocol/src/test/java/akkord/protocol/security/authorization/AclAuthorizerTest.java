@@ -1,0 +1,102 @@
+package akkord.protocol.security.authorization;
+
+import static akkord.protocol.security.Operation.READ;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.security.Acl;
+import akkord.protocol.security.Acls;
+import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.Hosts;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourcePattern;
+import akkord.protocol.security.ResourceType;
+import akkord.protocol.security.Rights;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AclAuthorizerTest {
+    private static final Resource ORDERS = Resource.topic("orders");
+
+    private Acls acls = Acls.NONE;
+    private final Authorizer authorizer = new AclAuthorizer(BrokerSettings.DEFAULTS, () -> acls);
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.0/8, 10.255.3.4, true",
+        "10.0.0.0/9, 10.128.0.0, false",
+        "10.0.0.1/32, 10.0.0.1, true",
+        "0.0.0.0/0, 200.1.1.1, true",
+        "0.0.0.0/0, ::1, false",
+        "10.0.0.1/33, 10.0.0.1, false",
+        "2001:db8::/32, 2001:db8:1::7, true",
+        "2001:db8::/32, 2001:db9::7, false",
+        "::1, ::1, true",
+        "localhost, 127.0.0.1, false"
+    })
+    void aHostIsAnAddressInAnySpellingOrANetwork(String host, String from, boolean covered) {
+        allowFrom(host);
+        assertThat(alice(from).allows(READ, ORDERS)).isEqualTo(covered);
+    }
+
+    @Test
+    void theWildcardCoversNamesThatBeginWithIt() {
+        acls = acls.with(
+                List.of(new Acl(
+                        ResourcePattern.literal(ResourceType.GROUP, "*"),
+                        "User:alice",
+                        "*",
+                        READ,
+                        Acl.Permission.ALLOW)),
+                List.of());
+        assertThat(alice("127.0.0.1").allows(READ, Resource.group("*a"))).isTrue();
+    }
+
+    @Test
+    void rightsThatAreKeptFollowTheAcls() {
+        allowFrom("*");
+        Rights kept = alice("127.0.0.1");
+        assertThat(kept.authorize(READ, ORDERS)).isTrue();
+        acls = Acls.NONE;
+        assertThat(kept.authorize(READ, ORDERS)).isFalse();
+    }
+
+    @Test
+    void aNameCannotForgeAnAuditLine() {
+        assertThat(AuditLog.line(
+                        Caller.user("a\" b", Hosts.address("127.0.0.1")),
+                        "JoinGroup",
+                        READ,
+                        Resource.group("g\nallowed")))
+                .isEqualTo(
+                        "principal=\"User:a\\\" b\" host=127.0.0.1 request=JoinGroup operation=READ resource=GROUP name=\"g\\x0aallowed\"");
+    }
+
+    @Test
+    void settingsThatWouldNotDoWhatTheySayAreRefused() {
+        assertThatThrownBy(() -> BrokerSettings.of(Map.of("authorizer.class.name", "com.example.Own")))
+                .hasMessageContaining("StandardAuthorizer");
+        assertThatThrownBy(() -> BrokerSettings.of(Map.of("super.users", "admin")))
+                .hasMessageContaining("User:alice");
+    }
+
+    private void allowFrom(String host) {
+        acls = acls.with(
+                List.of(new Acl(
+                        ResourcePattern.literal(ResourceType.TOPIC, "orders"),
+                        "User:alice",
+                        host,
+                        READ,
+                        Acl.Permission.ALLOW)),
+                List.of());
+    }
+
+    private Rights alice(String from) {
+        return authorizer.rights(Caller.user("alice", Hosts.address(from)), "test");
+    }
+}

@@ -1,0 +1,87 @@
+package akkord.system.kafka.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.security.Operation;
+import akkord.system.RunningNode;
+import akkord.system.kafka.differential.GuardedBroker.Client;
+import akkord.system.kafka.differential.GuardedBroker.Kind;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Apache Kafka and Akkord deny the same requests with the same errors, whichever one right a client lacks or has. */
+@Tag("faults")
+class RightsDifferentialTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void bothDenyTheSame() throws Exception {
+        List<String> ofKafka = new ArrayList<>(GuardedBroker.SETTINGS);
+        ofKafka.add("offsets.topic.num.partitions=1");
+        try (ApacheKafka apache = ApacheKafka.start(folder.resolve("kafka"), ofKafka);
+                RunningNode node = GuardedBroker.startNode(folder.resolve("akkord"));
+                GuardedBroker kafka = new GuardedBroker(apache.port());
+                GuardedBroker akkord = GuardedBroker.of(node)) {
+            List<Kind> served = akkord.kinds();
+            List<Kind> common = kafka.kinds().stream()
+                    .filter(kind -> served.stream()
+                            .anyMatch(ours -> ours.key() == kind.key() && ours.version() == kind.version()))
+                    .toList();
+            Map<String, Set<Errors>> expected = denials(kafka, common);
+            List<String> differences = new ArrayList<>();
+            denials(akkord, common).forEach((what, denied) -> {
+                if (!denied.equals(expected.get(what)))
+                    differences.add(what + ": " + denied + ", Kafka " + expected.get(what) + "\n");
+            });
+            assertThat(expected.values())
+                    .filteredOn(denied -> !denied.isEmpty())
+                    .hasSizeGreaterThan(1000);
+            assertThat(differences).isEmpty();
+        }
+    }
+
+    private static Map<String, Set<Errors>> denials(GuardedBroker broker, List<Kind> kinds) throws Exception {
+        SampleRequests samples = SampleRequests.about("orders", broker.create("orders"), "readers");
+        SampleRequests harmless = samples.with(Map.of("topicName", "absent", "TimeoutMs", 30_000));
+        Map<String, Set<Errors>> denials = new TreeMap<>();
+        clients(broker).forEach((rights, client) -> {
+            for (Kind kind : kinds)
+                if (kind.newest() || kind.version() == kind.key().oldestVersion())
+                    denials.put(
+                            kind.key().name + " " + kind.version() + " with " + rights,
+                            GuardedBroker.denials(client.ask(
+                                    kind.key() == ApiKeys.DELETE_TOPICS ? harmless : samples,
+                                    kind.key(),
+                                    kind.version())));
+        });
+        return denials;
+    }
+
+    private static Map<String, Client> clients(GuardedBroker broker) throws Exception {
+        Map<String, Client> clients = new LinkedHashMap<>();
+        clients.put("nothing", broker.client());
+        for (ResourceType type : GuardedBroker.TYPES)
+            for (Operation each :
+                    akkord.protocol.security.ResourceType.valueOf(type.name()).operations()) {
+                AclOperation operation = AclOperation.fromCode(each.code());
+                clients.put("only " + operation + " on " + type, broker.client().allow(operation, type, "*"));
+                Client mighty = broker.client().deny(operation, type, "*");
+                for (ResourceType any : GuardedBroker.TYPES) mighty.allow(AclOperation.ALL, any, "*");
+                clients.put("all but " + operation + " on " + type, mighty);
+            }
+        return clients;
+    }
+}
