@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.system.Akkord;
 import akkord.system.RunningNode;
 import akkord.system.security.SecuredSettings;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,27 +96,27 @@ class SecuredClientsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", CERTIFICATE})
+    @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", CERTIFICATE})
     void kcatWritesAndReads(String mechanism) throws Exception {
         String topic = topic("kcat-" + mechanism);
-        String secret = secret(mechanism);
-        HttpServer issuer = tokenEndpoint(secret);
-        try {
-            String file = kcatSettings(
-                    mechanism,
-                    mechanism.equals("OAUTHBEARER")
-                            ? "http://127.0.0.1:" + issuer.getAddress().getPort()
-                            : secret);
-            Kcat kcat = new Kcat(server(mechanism));
-            kcat.run("there and back\n".getBytes(UTF_8), "-F", file, "-P", "-t", topic, "-p", "0")
-                    .succeeded();
-            assertThat(kcat.run("-F", file, "-C", "-t", topic, "-c", "1")
-                            .succeeded()
-                            .lines())
-                    .containsExactly("there and back");
-        } finally {
-            issuer.stop(0);
-        }
+        String file = kcatSettings(mechanism, secret(mechanism));
+        Kcat kcat = new Kcat(server(mechanism));
+        kcat.run("there and back\n".getBytes(UTF_8), "-F", file, "-P", "-t", topic, "-p", "0")
+                .succeeded();
+        assertThat(kcat.run("-F", file, "-C", "-t", topic, "-c", "1")
+                        .succeeded()
+                        .lines())
+                .containsExactly("there and back");
+    }
+
+    /** Debian's kcat cannot fetch a token, only make one up. */
+    @Test
+    void theUnsignedTokenOfKcatIsRefused() throws Exception {
+        assertThat(new Kcat(node.kafkaServer())
+                        .run("-F", kcatSettings("OAUTHBEARER", ""), "-C", "-t", "any")
+                        .failed()
+                        .err())
+                .contains("not signed");
     }
 
     @Test
@@ -137,27 +135,12 @@ class SecuredClientsTest {
                     case CERTIFICATE ->
                         "security.protocol=SSL\nssl.key.location=" + secret + "\nssl.certificate.location=" + secret;
                     case "OAUTHBEARER" ->
-                        sasl + "sasl.oauthbearer.method=oidc\nsasl.oauthbearer.client.id=alice\n"
-                                + "sasl.oauthbearer.client.secret=any\nsasl.oauthbearer.token.endpoint.url=" + secret;
+                        sasl + "enable.sasl.oauthbearer.unsecure.jwt=true\nsasl.oauthbearer.config=principal=alice";
                     default -> sasl + "sasl.username=alice\nsasl.password=" + secret;
                 };
         String common = "\nmessage.timeout.ms=30000\nssl.ca.location="
                 + secured.authority().certificate() + "\n";
         return Files.writeString(folder.resolve("kcat.conf"), login + common).toString();
-    }
-
-    /** kcat takes a signed token from nowhere else. */
-    private static HttpServer tokenEndpoint(String token) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        server.createContext("/", exchange -> {
-            byte[] body = ("{\"access_token\":\"" + token + "\"}").getBytes(UTF_8);
-            exchange.getResponseHeaders().add("Content-Type", "application/json");
-            exchange.sendResponseHeaders(200, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
-        server.start();
-        return server;
     }
 
     private static String topic(String name) throws Exception {

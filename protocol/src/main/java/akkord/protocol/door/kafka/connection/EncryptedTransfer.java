@@ -11,6 +11,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLException;
@@ -79,7 +80,7 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         try {
             while (bytesUnderWay < PIECE_BYTES && !waiting.isEmpty()) {
                 if (waiting.current() instanceof SliceRegion region) writePiece(context, region);
-                else waiting.removeAndWrite();
+                else context.write(ReferenceCountUtil.retain(waiting.current()), waiting.remove());
             }
         } catch (IOException | RuntimeException | OutOfMemoryError fault) {
             LOG.error(
