@@ -33,7 +33,11 @@ public final class Balancer {
     private boolean requested;
     private boolean busy;
 
-    /** A change of any of these is worth a new plan. @param version of the image while moves are under way, else 0 */
+    /**
+     * A change of any of these is worth a new plan.
+     *
+     * @param version of the image while moves are under way, else 0
+     */
     private record Occasion(
             BalanceSettings settings,
             Set<Integer> registered,
@@ -126,7 +130,11 @@ public final class Balancer {
         nextPlanMillis = 0;
     }
 
-    /** The whole plan, also while it has to wait. @param drained as if these were drained, too */
+    /**
+     * The whole plan, also while it has to wait.
+     *
+     * @param drained as if these were drained, too
+     */
     public BalanceStatus describe(
             MetadataImage image, BalanceSettings settings, List<Integer> drained, long nowMillis) {
         Survey survey = survey(image, settings, drained, nowMillis);

@@ -77,8 +77,8 @@ final class Planner {
                 .toList()) {
             String why = whyLeave(node);
             if (why == null
-                    || partition.image.balancing()
-                            && partition.image.addingReplicas().contains(node)) continue;
+                    || (partition.image.balancing()
+                            && partition.image.addingReplicas().contains(node))) continue;
             Optional<Integer> successor = successor(partition, target, node);
             String obstacle = obstacle(partition, successor);
             if (obstacle != null) {

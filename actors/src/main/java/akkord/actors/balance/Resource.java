@@ -12,7 +12,11 @@ enum Resource {
 
     static final List<Resource> ALL = List.of(values());
 
-    /** What one replica of a partition takes of it. @param position among the replicas: 0 leads, -1 is none */
+    /**
+     * What one replica of a partition takes of it.
+     *
+     * @param position among the replicas: 0 leads, -1 is none
+     */
     double of(PartitionLoad load, int position) {
         if (position < 0) return 0;
         return switch (this) {

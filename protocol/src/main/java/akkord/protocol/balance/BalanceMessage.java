@@ -33,7 +33,11 @@ public sealed interface BalanceMessage extends ControllerMessage {
             long read,
             long millis) {}
 
-    /** Changes nothing. @param drained the plan as if these nodes were drained, too */
+    /**
+     * Changes nothing.
+     *
+     * @param drained the plan as if these nodes were drained, too
+     */
     record DescribeBalance(List<Integer> drained, ActorRef<BalanceStatus> replyTo) implements BalanceMessage {}
 
     /** Even out the nodes now, whatever {@code balance.enable} and {@code balance.delay.ms} say. */

@@ -26,13 +26,19 @@ public record BalanceStatus(
         int pinnedPartitions,
         List<String> obstacles)
         implements ControllerMessage {
-    /** @param rack empty: none @param state up, away, gone, draining or drained */
+    /**
+     * @param rack empty: none
+     * @param state up, away, gone, draining or drained
+     */
     public record NodeSpread(int id, String rack, String state, NodeLoad now, NodeLoad planned) {}
 
     /** @param traffic bytes a second, in and out */
     public record NodeLoad(int leaders, int replicas, long bytes, long traffic) {}
 
-    /** @param from replicas, the preferred leader first @param bytes left to copy */
+    /**
+     * @param from replicas, the preferred leader first
+     * @param bytes left to copy
+     */
     public record PlannedMove(
             TopicPartition partition,
             List<Integer> from,

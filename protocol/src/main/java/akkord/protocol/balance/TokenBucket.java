@@ -40,7 +40,11 @@ public final class TokenBucket {
         tokens -= (double) bytes;
     }
 
-    /** So many may go besides the rate. @param savedMax bounds the burst that can come of it */
+    /**
+     * So many may go besides the rate.
+     *
+     * @param savedMax bounds the burst that can come of it
+     */
     public synchronized void grant(long bytes, long savedMax) {
         tokens = Math.min(tokens + bytes, (double) savedMax);
     }

@@ -21,7 +21,12 @@ final class LeaderThrottle {
     private final TokenBucket bucket = new TokenBucket(System.nanoTime());
     private volatile @Nullable Rates rates;
 
-    /** As of one image. @param sending copies of the balancer from this node @param receiving the same to each node, from any */
+    /**
+     * As of one image.
+     *
+     * @param sending copies of the balancer from this node
+     * @param receiving the same to each node, from any
+     */
     record Rates(ReplicationQuota quota, BalanceSettings balance, int sending, Map<Integer, Integer> receiving) {
         long ofCopyTo(int follower) {
             if (balance.paused()) return 0;
