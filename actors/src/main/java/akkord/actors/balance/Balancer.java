@@ -77,7 +77,7 @@ public final class Balancer {
     public void start() {
         requested = true;
         nextPlanMillis = 0;
-        history.avoidNobody();
+        history.liftBans();
     }
 
     /** The moves to ask the controller for now. If there are any, no others follow before {@link #onAnswer}. */
@@ -93,7 +93,7 @@ public final class Balancer {
                 evensOut,
                 busy ? image.version() : 0);
         if (occasion.equals(planned) && nowMillis < nextPlanMillis) return List.of();
-        if (planned != null && planned.nodesChangedMillis() != nodes.changedMillis()) history.avoidNobody();
+        if (planned != null && planned.nodesChangedMillis() != nodes.changedMillis()) history.liftBans();
         planned = occasion;
         nextPlanMillis = nowMillis + limits.measureMillis();
         loads.retain(image);

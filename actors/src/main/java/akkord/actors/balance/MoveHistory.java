@@ -77,8 +77,10 @@ final class MoveHistory {
         if (move.optional() && leader != move.to().get(0)) lostLeadMillis.put(new Replica(id, leader), nowMillis);
     }
 
-    /** Somebody may have mended what made copies stall. */
-    void avoidNobody() {
+    /** The nodes have changed, or an operator asks: a move back is no swing then, and what made copies stall may be mended. */
+    void liftBans() {
+        lostReplicaMillis.clear();
+        lostLeadMillis.clear();
         avoidedMillis.clear();
     }
 

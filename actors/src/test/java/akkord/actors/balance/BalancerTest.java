@@ -202,6 +202,34 @@ class BalancerTest {
     }
 
     @Test
+    void leadersReturnAfterEachRestartAndNothingIsCopied() {
+        cluster.replaceBalancer(DEFAULT_LIMITS);
+        cluster.create("t", 6, 3);
+        for (int restart = 0; restart < 2; restart++) {
+            cluster.report(1, NodeStatus.DOWN);
+            cluster.run(30);
+            cluster.report(1, NodeStatus.UP);
+            cluster.settle();
+            assertThat(cluster.peak(NodeLoad::leaders)).isEqualTo(1);
+        }
+        assertThat(cluster.copies).isZero();
+    }
+
+    @Test
+    void aLeadershipDoesNotFollowEveryChangeOfTraffic() {
+        cluster.replaceBalancer(DEFAULT_LIMITS);
+        cluster.set(BalanceSettings.DRAINED, 3);
+        cluster.create("t", 4, 2);
+        for (int change = 0; change < 8; change++) {
+            int busy = 1 + change % 2;
+            PartitionLoad read = new PartitionLoad(0, 0, Math.pow(10, change + 2) * MIB);
+            cluster.load("t", number -> cluster.partition("t", number).leader() == busy ? read : PartitionLoad.NONE);
+            cluster.run(100);
+        }
+        assertThat(cluster.moves).as("each partition once at most").isBetween(1, 4);
+    }
+
+    @Test
     void aSmallDiskIsNotFilled() {
         cluster.capacities.put(4, 4_000 * MIB);
         aFourthJoins(12);
