@@ -25,8 +25,17 @@ public final class Main {
 
     private static int run(String[] args) {
         StandardOutput output = StandardOutput.install();
-        CommandLine commandLine = output.serve(commandLine());
+        CommandLine commandLine = output.serve(commandLine(neededFor(args)));
         return output.end(commandLine.execute(args), commandLine.getErr());
+    }
+
+    /** The one that is named; all of them for help, suggestions and completion. */
+    private static List<Class<?>> neededFor(String[] args) {
+        for (Class<?> command : AkkordCommand.SUBCOMMANDS)
+            if (args.length > 0
+                    && command != CompletionCommand.class
+                    && command.getAnnotation(CommandLine.Command.class).name().equals(args[0])) return List.of(command);
+        return AkkordCommand.SUBCOMMANDS;
     }
 
     /** Every command; what it prints goes where {@link CommandLine#setOut} says, and records to {@link System#out}. */
