@@ -186,7 +186,8 @@ class SecuredGrpcTest {
                         SecurityMethods.REMOVE_ACLS,
                         RemoveAclsRequest.newBuilder().addRules(group).build());
                 assertThatThrownBy(() -> {
-                            while (member.next() != null) Thread.onSpinWait();
+                            for (var answer = member.next(); answer != null; answer = member.next())
+                                assertThat(answer.hasRevoked()).isFalse();
                         })
                         .hasMessageContaining("READ on group bobs");
             }

@@ -1,7 +1,6 @@
 package akkord.protocol.quota;
 
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What has been used of one quota. It drains at the quota's rate, and whoever has filled it above the burst pauses until it is down
@@ -10,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 final class TokenBucket {
     private static final double NANOS_PER_SECOND = 1e9;
     /** What {@code throttle_time_ms} can say. */
-    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(Integer.MAX_VALUE);
+    private static final double PAUSE_NANOS_MAX = Integer.MAX_VALUE * 1e6;
 
     private final double burstSeconds;
     private double used;

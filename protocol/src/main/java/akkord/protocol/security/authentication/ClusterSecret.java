@@ -61,17 +61,17 @@ public final class ClusterSecret {
                         MessageDigest.isEqual(proof(secret, statement).getBytes(UTF_8), proof.getBytes(UTF_8)));
     }
 
-    /** For the header of one call. Whoever reads it on its way can use it for some minutes. */
-    public String token() {
+    /** For the header of one call. Whoever reads it on its way can use it for some minutes, for that method. */
+    public String token(String method) {
         long now = clock.millis();
-        return now + "." + proof("token " + now);
+        return now + "." + proof("token " + now + " " + method);
     }
 
-    public boolean accepts(String token) {
+    public boolean accepts(String token, String method) {
         Matcher parts = TOKEN.matcher(token);
         return parts.matches()
                 && Math.abs(clock.millis() - Long.parseLong(parts.group(1))) <= TOKEN_LIFE.toMillis()
-                && isProof(parts.group(2), "token " + parts.group(1));
+                && isProof(parts.group(2), "token " + parts.group(1) + " " + method);
     }
 
     private static String proof(String secret, String statement) {

@@ -14,8 +14,10 @@ import akkord.protocol.security.QuotaKind;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.User;
+import akkord.protocol.security.authentication.ClusterSecret;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status.Code;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -69,6 +71,14 @@ class SecuredCallsTest {
                         "no node of this cluster")
                 .forEach((headers, sentence) ->
                         assertRefused(new Client(admin.channel(), headers)::topics, Code.UNAUTHENTICATED, sentence));
+    }
+
+    @Test
+    void theTokenOfANodeIsGoodOnlyForItsMethod() {
+        String token = ClusterSecret.of(SecuredDoor.SECRET, Clock.systemUTC()).token("akkord.v1.Topics/List");
+        Client node = door.client(InsecureChannelCredentials.create(), Map.of("akkord-node", token));
+        assertThat(node.topics()).contains("elsewhere");
+        assertRefused(() -> node.create("replayed", 1), Code.UNAUTHENTICATED, "no node of this cluster");
     }
 
     @Test

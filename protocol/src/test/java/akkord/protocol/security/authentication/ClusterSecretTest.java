@@ -26,7 +26,7 @@ class ClusterSecretTest {
             assertThat(carried(tls(steps.get(step)).clientEngine(), steps.get(step - 1)))
                     .isEqualTo("hello");
             assertThat(secret(steps.get(step))
-                            .accepts(secret(steps.get(step - 1)).token()))
+                            .accepts(secret(steps.get(step - 1)).token("a"), "a"))
                     .isTrue();
         }
     }
@@ -47,9 +47,15 @@ class ClusterSecretTest {
     @Test
     void aTokenIsOfOneSecretAndOneTime() {
         String stale =
-                ClusterSecret.of(OLD, Clock.offset(CLOCK, Duration.ofHours(-1))).token();
-        assertThat(List.of(secret(NEW).token(), stale, stale.replaceFirst("\\d+", "" + CLOCK.millis()), "", OLD))
-                .noneMatch(secret(OLD)::accepts);
+                ClusterSecret.of(OLD, Clock.offset(CLOCK, Duration.ofHours(-1))).token("a");
+        assertThat(List.of(
+                        secret(NEW).token("a"),
+                        secret(OLD).token("b"),
+                        stale,
+                        stale.replaceFirst("\\d+", "" + CLOCK.millis()),
+                        "",
+                        OLD))
+                .noneMatch(token -> secret(OLD).accepts(token, "a"));
     }
 
     @Test

@@ -81,7 +81,8 @@ public final class Logins {
 
     private CompletionStage<Login> check(HttpRequest request, PortConnection connection) {
         String nodeToken = header(request, NODE_HEADER);
-        if (!nodeToken.isEmpty()) return CompletableFuture.completedFuture(login(request, node(nodeToken), () -> true));
+        if (!nodeToken.isEmpty())
+            return CompletableFuture.completedFuture(login(request, node(nodeToken, request), () -> true));
         if (!listener.protocol().hasSasl()) {
             Identity identity =
                     connection.tls().map(listener.authenticator()::certificate).orElse(Identity.ANONYMOUS);
@@ -98,9 +99,10 @@ public final class Logins {
     }
 
     /** Where nothing is guarded the word is enough. It spares what was counted at the first node from being counted again. */
-    private Identity node(String token) {
+    private Identity node(String token, HttpRequest request) {
+        String method = String.join("/", request.getUri().pathSegments());
         boolean unguarded = !listener.authenticates() && !security.authorizer().isEnabled();
-        if (listener.secret().map(secret -> secret.accepts(token)).orElse(unguarded)) return Identity.NODE;
+        if (listener.secret().map(secret -> secret.accepts(token, method)).orElse(unguarded)) return Identity.NODE;
         throw new AuthenticationException(
                 "the caller is no node of this cluster: akkord.cluster.secret or the clocks differ");
     }

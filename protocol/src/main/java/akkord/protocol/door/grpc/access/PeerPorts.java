@@ -53,8 +53,10 @@ public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
 
         @Override
         public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier applier) {
+            String method = request.getMethodDescriptor().getFullMethodName();
             Metadata metadata = new Metadata();
-            metadata.put(KEY, listener.secret().map(secret -> secret.token()).orElse("no secret"));
+            metadata.put(
+                    KEY, listener.secret().map(secret -> secret.token(method)).orElse("no secret"));
             applier.apply(metadata);
         }
     }

@@ -112,7 +112,8 @@ public final class HttpPort {
         Flow<ByteString, ByteString, NotUsed> network =
                 Flow.fromGraph(connection.plug().<ByteString>flow()).viaMat(socket.flow(), Keep.right());
         if (!delay.isZero()) network = network.initialDelay(delay);
-        if (protection.asksForCredentials()) network = network.mapAsync(1, connection::admit);
+        if (protection.asksForCredentials())
+            network = network.mapAsync(1, connection::admit).filter(bytes -> !connection.isClosed());
         if (protection.asksForCredentials() || engine != null) strangers.add(connection);
         connection.whenAuthenticated().thenRun(() -> strangers.remove(connection));
         BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =

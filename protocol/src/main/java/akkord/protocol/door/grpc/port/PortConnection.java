@@ -113,8 +113,9 @@ public final class PortConnection {
                 .thenApply(done -> bytes)
                 .orTimeout(settings.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(late -> {
-                    throw close("it sent more than " + settings.unauthenticatedBytesMax()
+                    close("it sent more than " + settings.unauthenticatedBytesMax()
                             + " bytes without good credentials");
+                    return ByteString.emptyByteString();
                 });
     }
 
@@ -134,6 +135,11 @@ public final class PortConnection {
         StreamTcpException end = new StreamTcpException(why);
         plug.abort(end);
         return end;
+    }
+
+    /** By {@link #close}: what is still on its way in is to be dropped. */
+    boolean isClosed() {
+        return closed.get();
     }
 
     SharedKillSwitch plug() {

@@ -39,7 +39,7 @@ final class ThrottledCall {
     static @Nullable ThrottledCall of(QuotaLedger quotas, Call call, ApiMessage request) {
         boolean exempt = !quotas.concerns(call.caller())
                 || call.key() == ApiKeys.SASL_HANDSHAKE
-                || call.key() == ApiKeys.SASL_AUTHENTICATE
+                || !call.connection().login().isKnown()
                 || (request instanceof FetchRequestData fetch && FetchRequest.replicaId(fetch) >= 0);
         return exempt ? null : new ThrottledCall(quotas, call);
     }

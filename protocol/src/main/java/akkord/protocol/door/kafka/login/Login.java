@@ -91,6 +91,11 @@ public final class Login {
         return caller;
     }
 
+    /** False while a login is still owed or under way. */
+    public boolean isKnown() {
+        return stage == Stage.KNOWN;
+    }
+
     /** Any thread. */
     public ListenerSecurity listener() {
         return listener;
