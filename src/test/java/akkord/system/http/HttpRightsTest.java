@@ -1,0 +1,184 @@
+package akkord.system.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.system.Eventually;
+import akkord.system.RunningNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Walks all routes that the node describes, so that a new one is refused to strangers or is named here. */
+@Execution(ExecutionMode.CONCURRENT)
+@ResourceLock(HttpNode.LOCK)
+class HttpRightsTest {
+
+    /** The name of a topic, a group and a consumer that are the administrator's. */
+    private static final String SECRET = "payroll";
+
+    private static final String PASSWORD = "a password for tests";
+    private static final Set<String> FOR_ANYBODY = Set.of("GET /health/live", "GET /health/ready");
+
+    /** They leave out what the user may not see. */
+    private static final Set<String> FOR_ANY_USER = Set.of("GET /openapi.json", "GET /brokers", "GET /topics");
+
+    /** By path: a request must be good enough to get as far as the question of rights. */
+    private static final Map<String, String> BODIES = Map.of(
+            "/topics/{topic}", "{'records':[{}]}",
+            "/topics/{topic}/partitions/{partition}", "{'records':[{}]}");
+
+    private static RunningNode node;
+    private static Admin kafka;
+    private static Http admin;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        node = RunningNode.start(
+                folder,
+                "-Dbroker.listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT",
+                "-Dbroker.sasl.enabled.mechanisms=SCRAM-SHA-256",
+                "-Dbroker.authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "-Dbroker.super.users=User:admin",
+                "-Dbroker.group.initial.rebalance.delay.ms=0",
+                "-Dakkord.security.first-user.name=admin",
+                "-Dakkord.security.first-user.password=" + PASSWORD);
+        kafka = Admin.create(Map.of(
+                "bootstrap.servers",
+                node.kafkaServer(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=admin password=\"" + PASSWORD
+                        + "\";"));
+        admin = new Http(node.server(), "Authorization", basic("admin"));
+        admin.produce(SECRET, 0, 0, 1);
+        RestConsumer.of(admin, SECRET, "'name':'" + SECRET + "'")
+                .subscribe(SECRET)
+                .take(1);
+    }
+
+    @AfterAll
+    static void stop() {
+        kafka.close();
+        node.close();
+    }
+
+    @Test
+    void withoutCredentialsOnlyHealthIsTold() {
+        assertThat(admin.description().operations()).hasSizeGreaterThan(25).allSatisfy(operation -> {
+            Http.Answer answer = send(admin.withoutHeaders(), operation);
+            assertThat(operation.json().has("security")).isEqualTo(FOR_ANYBODY.contains(operation.toString()));
+            if (FOR_ANYBODY.contains(operation.toString())) answer.succeeded();
+            else {
+                answer.refused(40101, "");
+                assertThat(answer.header("WWW-Authenticate")).startsWith("Basic");
+            }
+        });
+    }
+
+    @Test
+    void aUserWithoutRightsSeesAndChangesNothing() {
+        Http nobody = user("nobody");
+
+        assertThat(admin.description().operations()).hasSizeGreaterThan(25).allSatisfy(operation -> {
+            Http.Answer answer = send(nobody, operation);
+            if (FOR_ANYBODY.contains(operation.toString()) || FOR_ANY_USER.contains(operation.toString())) {
+                assertThat(answer.status()).isEqualTo(200);
+                assertThat(answer.text()).doesNotContain(SECRET);
+            } else answer.refused(operation.path().contains("{instance}") ? 40403 : 40301, "");
+        });
+
+        assertThat(admin.get("/topics/" + SECRET + "/partitions/0/offsets")
+                        .json()
+                        .path("end_offset")
+                        .asInt())
+                .isOne();
+        assertThat(new RestConsumer(admin, "/consumers/" + SECRET + "/instances/" + SECRET).partitions())
+                .isOne();
+    }
+
+    @Test
+    void aRightThatIsTakenAwayEndsWhatWasBegunWithIt() throws IOException {
+        Http guest = user("guest");
+        admin.produce("lent", 0, 0, 1);
+        AclBinding read = allow(ResourceType.TOPIC, AclOperation.READ);
+        AclBinding write = allow(ResourceType.TOPIC, AclOperation.WRITE);
+        Http.await(kafka.createAcls(List.of(
+                        read,
+                        write,
+                        allow(ResourceType.TOPIC, AclOperation.DESCRIBE),
+                        allow(ResourceType.GROUP, AclOperation.READ)))
+                .all()
+                .toCompletionStage());
+        Eventually.holds(
+                "the rights count",
+                Http.PATIENCE,
+                () -> guest.get("/topics/lent").status() == 200);
+        guest.produce("lent", 0, 1, 2);
+        try (Events events = guest.events("/topics/lent/stream?from=beginning");
+                RestConsumer consumer = RestConsumer.of(guest, "lent").subscribe("lent")) {
+            assertThat(events.numbers(2)).isEqualTo(consumer.take(2));
+
+            Http.await(kafka.deleteAcls(List.of(read.toFilter(), write.toFilter()))
+                    .all()
+                    .toCompletionStage());
+
+            assertThat(events.next().data().path("error_code").asInt()).isEqualTo(40301);
+            guest.get("/topics/lent/stream?from=beginning").refused(40301, "");
+            guest.get(consumer.base() + "/records").refused(40301, "");
+            guest.post("/topics/lent", "{'records':[{}]}").refused(40301, "");
+        }
+    }
+
+    private static Http.Answer send(Http as, Description.Operation operation) {
+        String path = operation.path().replaceAll("\\{(partition|offset)}", "0").replaceAll("\\{\\w+}", SECRET);
+        return as.send(
+                operation.method(),
+                path,
+                operation.method().equals("POST") ? BODIES.getOrDefault(operation.path(), "") : "");
+    }
+
+    private static Http user(String name) {
+        var credential = new UserScramCredentialUpsertion(
+                name, new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), PASSWORD);
+        Http.await(kafka.alterUserScramCredentials(List.of(credential)).all().toCompletionStage());
+        Http user = admin.with("Authorization", basic(name));
+        Eventually.holds(
+                name + " is known", Http.PATIENCE, () -> user.get("/topics").status() == 200);
+        return user;
+    }
+
+    private static AclBinding allow(ResourceType type, AclOperation operation) {
+        return new AclBinding(
+                new ResourcePattern(type, "lent", PatternType.LITERAL),
+                new AccessControlEntry("User:guest", "*", operation, AclPermissionType.ALLOW));
+    }
+
+    private static String basic(String name) {
+        return "Basic " + Base64.getEncoder().encodeToString((name + ":" + PASSWORD).getBytes(UTF_8));
+    }
+}
