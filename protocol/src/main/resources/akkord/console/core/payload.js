@@ -1,0 +1,82 @@
+// Keys, values and headers: from base64 to what they look like, and back.
+
+const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const CONTROL = /[\x00-\x08\x0e-\x1a\x1c-\x1f]/;
+
+/** A number of JSON as it was written: an id of 19 digits must not be shown rounded. */
+export class Digits {
+  constructor(text) {
+    this.text = text;
+  }
+}
+
+/** `{kind, bytes, text, json}`; the kind is null, binary, text or json. */
+export function decode(base64) {
+  if (base64 == null) return { kind: 'null', bytes: new Uint8Array() };
+  const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
+  const text = attempt(() => utf8.decode(bytes));
+  if (text === undefined || CONTROL.test(text)) return { kind: 'binary', bytes };
+  const exact = (key, value, context) => (typeof value === 'number' ? new Digits(context?.source ?? `${value}`) : value);
+  const json = /^\s*[[{]/.test(text) && attempt(() => JSON.parse(text, exact));
+  return { kind: json ? 'json' : 'text', bytes, text, json };
+}
+
+function attempt(read) {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+
+export const fromText = (text) => toBase64(new TextEncoder().encode(text));
+
+/** From what somebody has typed to base64; each throws a sentence. */
+export const ENCODINGS = {
+  Text: fromText,
+  JSON(text) {
+    JSON.parse(text);
+    return fromText(text);
+  },
+  Hex(text) {
+    const plain = text.replace(/\s/g, '');
+    if (plain.length % 2 || /[^0-9a-f]/i.test(plain)) throw new Error('Hex is pairs of the digits 0 to 9 and a to f.');
+    return toBase64((plain.match(/../g) ?? []).map((pair) => parseInt(pair, 16)));
+  },
+  Base64(text) {
+    const plain = attempt(() => atob(text));
+    if (plain === undefined) throw new Error('That is not base64.');
+    return btoa(plain);
+  },
+  Null: () => undefined,
+};
+
+export const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ');
+
+export function hexDump(bytes) {
+  const lines = [];
+  for (let at = 0; at < bytes.length; at += 16) {
+    const row = bytes.subarray(at, at + 16);
+    const letters = Array.from(row, (byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '·')).join('');
+    lines.push(`${at.toString(16).padStart(6, '0')}  ${hex(row).padEnd(47)}  ${letters}`);
+  }
+  return lines.join('\n');
+}
+
+/** Lines of `name=value` as pairs; a line without = has no value. */
+export function pairs(text) {
+  return text.split(/\r?\n/).filter((line) => line.trim()).map((line) => {
+    const at = line.indexOf('=');
+    return at < 0 ? [line.trim()] : [line.slice(0, at).trim(), line.slice(at + 1)];
+  });
+}
+
+export const headersOf = (text) => pairs(text).map(([name, value]) => ({ name, value: value && fromText(value) }));
+
+export function download(name, content) {
+  const href = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}

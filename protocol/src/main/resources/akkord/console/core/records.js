@@ -1,0 +1,125 @@
+// Finds the records of a topic and follows it. A record here is a FetchedRecord with its `partition` and an `id`.
+import { call, stream } from './api.js';
+import { index, sum } from './format.js';
+import { fromText, headersOf } from './payload.js';
+
+/** What a page holds at most, in characters of base64. */
+const HELD_MAX = 48 << 20;
+/** One look at a topic that is followed takes no more than this, however busy the topic is. */
+const LOOK_RECORDS = 100;
+const LOOK_BYTES = 512 << 10;
+
+const placed = (partition, record) => ({ ...record, partition, id: `${partition}/${record.offset}` });
+const weight = ({ key = '', value = '', headers }) => key.length + value.length + sum(headers, (one) => one.value?.length);
+const millis = (text) => (text ? new Date(text).getTime() : undefined);
+const isSelective = (filter) => ['text', 'key', 'header', 'since', 'until', 'offset'].some((name) => filter[name]);
+
+function query(topic, filter) {
+  const isPrefix = filter.key?.endsWith('*');
+  return {
+    topics: [{ name: topic, partitions: filter.partition ? [filter.partition] : [] }],
+    contains: filter.text ? [fromText(filter.text)] : [],
+    key: filter.key && !isPrefix ? fromText(filter.key) : undefined,
+    keyPrefix: isPrefix ? fromText(filter.key.slice(0, -1)) : undefined,
+    headers: headersOf(filter.header ?? ''),
+    sinceMs: millis(filter.since),
+    untilMs: millis(filter.until),
+    fromOffset: filter.offset,
+    newestFirst: filter.order !== 'oldest',
+  };
+}
+
+/** Gives all that has been found so far, again and again, with how far the search is. */
+export async function* search(topic, filter, limit, signal) {
+  let records = [];
+  const progress = new Map();
+  for await (const answer of stream('Query/Query', { ...query(topic, filter), maxRecords: limit }, signal)) {
+    records = records.concat(answer.records.map((found) => placed(found.partition, found.record)));
+    for (const part of answer.progress) progress.set(part.partition, part);
+    const parts = [...progress.values()];
+    const unreadable = sum(parts, (part) => part.unreadableBatches);
+    yield {
+      records,
+      searched: sum(parts, (part) => +part.bytesRead + +part.bytesSkipped),
+      left: sum(parts, (part) => part.bytesLeft),
+      error: parts.find((part) => part.error)?.error ?? (unreadable ? { message: `${unreadable} batches cannot be read.` } : undefined),
+    };
+    if (sum(records, weight) > HELD_MAX) throw new Error('These records are too large to show more. Narrow the search.');
+  }
+}
+
+/** `fresh` before `shown`, each record once, and no more than a page holds. */
+export function prepend(fresh, shown, limit) {
+  let held = 0;
+  const all = [...index([...fresh, ...shown], (record) => record.id).values()];
+  return all.slice(0, limit).filter((record, at) => (held += weight(record)) <= HELD_MAX || at === 0);
+}
+
+/** Follows a topic by looking at its ends. It stays at the newest records, and counts those that it passes over. */
+export class Tail {
+  #topic;
+  #filter;
+  #next = new Map();
+
+  constructor(topic, filter) {
+    this.#topic = topic;
+    this.#filter = filter;
+  }
+
+  /** `{records, skipped, error}` since the look before, newest first. The first look only finds the ends. */
+  async look(signal) {
+    const { topics } = await call('Monitor/MeasureTopics', { topic: this.#topic }, signal);
+    const grown = [];
+    for (const { partition, logStartOffset, lastStableOffset } of topics[0].partitions) {
+      if (this.#filter.partition && +this.#filter.partition !== partition) continue;
+      const end = +lastStableOffset;
+      const from = Math.min(end, Math.max(this.#next.get(partition) ?? end, +logStartOffset));
+      this.#next.set(partition, from);
+      if (from < end) grown.push({ partition, from, end });
+    }
+    if (!grown.length) return { records: [], skipped: 0 };
+    const news = await (isSelective(this.#filter) ? this.#matching(grown, signal) : this.#newest(grown, signal));
+    news.records.sort((a, b) => b.timestampMs - a.timestampMs || b.offset - a.offset);
+    return news;
+  }
+
+  async #newest(grown, signal) {
+    const all = sum(grown, ({ from, end }) => end - from);
+    // At least two, since the last offset may be the marker of a transaction.
+    const share = all <= LOOK_RECORDS ? all : Math.max(2, Math.floor(LOOK_RECORDS / grown.length));
+    const starts = new Map(grown.map(({ partition, from, end }) => [partition, Math.max(from, end - share)]));
+    // Who has waited longest comes first: the answer may be full before the last.
+    const partitions = grown
+      .sort((a, b) => b.end - b.from - (a.end - a.from))
+      .map(({ partition }) => ({ topic: this.#topic, partition, start: { offset: starts.get(partition) } }));
+    const news = { records: [], skipped: 0 };
+    for (const read of (await call('Fetch/Fetch', { partitions, maxBytes: LOOK_BYTES }, signal)).partitions) {
+      news.error ??= read.error;
+      if (read.error) continue;
+      news.records = news.records.concat(read.records.map((record) => placed(read.partition, record)));
+      news.skipped += starts.get(read.partition) - this.#next.get(read.partition);
+      this.#next.set(read.partition, +read.nextOffset);
+    }
+    return news;
+  }
+
+  /** The node looks through all that is new, so that a rare match is not passed over. */
+  async #matching(grown, signal) {
+    const news = { records: [], skipped: 0 };
+    const searched = [];
+    for (const { partition, from, end } of grown) {
+      const offset = Math.min(end, Math.max(from, this.#filter.offset ?? 0));
+      const filter = { ...this.#filter, partition: `${partition}`, offset };
+      let error;
+      const request = { ...query(this.#topic, filter), belowOffset: end, maxRecords: LOOK_RECORDS };
+      for await (const answer of stream('Query/Query', request, signal)) {
+        news.records.push(...answer.records.map((found) => placed(partition, found.record)));
+        error ??= answer.progress.find((part) => part.error)?.error;
+      }
+      if (error) news.error = error;
+      else searched.push([partition, end]);
+    }
+    for (const [partition, end] of searched) this.#next.set(partition, end);
+    return news;
+  }
+}

@@ -1,0 +1,206 @@
+import { bytes, count, plural, time } from '../core/format.js';
+import { pause, useListener, useTask } from '../core/hooks.js';
+import { decode, download } from '../core/payload.js';
+import { go, link } from '../core/place.js';
+import { prepend, search, Tail } from '../core/records.js';
+import { html, useMemo, useRef, useState } from '../core/view.js';
+import { Card, Empty, Field, Icon, Problem } from '../parts/basics.js';
+import { open, valuesOf } from '../parts/dialog.js';
+import { Payload, Preview } from '../parts/payload.js';
+import { Produce } from './produce.js';
+
+const PAGE_RECORDS = 50;
+const RECORDS_MAX = 3200;
+const LIVE_RECORDS = 200;
+const LOOK_EVERY_MS = 1000;
+
+const searchLink = (topic, filter) =>
+  `${link('topics', topic.name, 'messages')}?${new URLSearchParams(Object.entries(filter).filter(([, value]) => value !== ''))}`;
+
+export function Messages({ topic, filter }) {
+  const [isLive, setLive] = useState(false);
+  const [turn, setTurn] = useState(0);
+  const again = () => setTurn(turn + 1);
+  const mayFollow = filter.order !== 'oldest';
+  useListener(window, 'refresh', () => !(isLive && mayFollow) && again());
+  function find(event) {
+    event.preventDefault();
+    const to = searchLink(topic, valuesOf(event.target));
+    if (to === searchLink(topic, filter)) again();
+    else go(to);
+  }
+  function switchLive() {
+    if (!isLive) again();
+    setLive(!isLive);
+  }
+  return html`
+    <${Card}>
+      <${Search} topic=${topic} filter=${filter} onSubmit=${find}>
+        <button type="button" class="live" aria-pressed=${isLive && mayFollow} disabled=${!mayFollow} onClick=${switchLive}>
+          <i class="dot" />Live
+        </button>
+      <//>
+      <${Results} key="${turn} ${JSON.stringify(filter)}" topic=${topic} filter=${filter} isLive=${isLive && mayFollow} />
+    <//>`;
+}
+
+function Search({ topic, filter, onSubmit, children }) {
+  const form = useRef();
+  const more = Object.keys(filter).filter((name) => name !== 'text').length;
+  const [isWide, setWide] = useState(more > 0);
+  useTask(() => {
+    for (const field of form.current.querySelectorAll('[name]')) field.value = filter[field.name] ?? '';
+  }, [JSON.stringify(filter)]);
+  return html`
+    <form class="search" role="search" autocomplete="off" ref=${form} onSubmit=${onSubmit}>
+      <div class="row">
+        <input type="search" name="text" aria-label="Text in key or value" placeholder="Text in key or value" />
+        <button>Search</button>
+        <button type="button" aria-expanded=${isWide} onClick=${() => setWide(!isWide)}>Filters${more ? ` (${more})` : ''}</button>
+        ${Object.keys(filter).length > 0 && html`<a href=${searchLink(topic, {})}>Clear</a>`}
+        ${children}
+      </div>
+      <div class="fields" hidden=${!isWide}>
+        <${Field} label="Key"><input name="key" placeholder="whole, or prefix*" /><//>
+        <${Field} label="Header"><input name="header" placeholder="name, or name=value" /><//>
+        <${Field} label="Since"><input name="since" type="datetime-local" step="1" /><//>
+        <${Field} label="Until"><input name="until" type="datetime-local" step="1" /><//>
+        <${Field} label="Partition"><input name="partition" type="number" min="0" max=${topic.partitions.length - 1} placeholder="All" /><//>
+        <${Field} label="From offset"><input name="offset" type="number" min="0" /><//>
+        <${Field} label="Order"><select name="order"><option value="">Newest first</option><option value="oldest">Oldest first</option></select><//>
+      </div>
+    </form>`;
+}
+
+/** Searches, and follows for as long as it is live. `control.current` says what the page wants by now. */
+function useRecords(topic, filter, limit, control) {
+  const [found, setFound] = useState({ records: [], busy: true });
+  const [news, setNews] = useState({ records: [], skipped: 0 });
+  const [isStopped, setStopped] = useState(false);
+
+  async function follow(tail, signal) {
+    for (await pause(LOOK_EVERY_MS); control.current.isLive && !signal.aborted; await pause(LOOK_EVERY_MS)) {
+      if (document.hidden || control.current.isHeld) continue;
+      const { records = [], skipped = 0, error } = await tail.look(signal).catch((failure) => ({ error: failure }));
+      if (signal.aborted) return;
+      setNews((before) => ({ records: prepend(records, before.records, LIVE_RECORDS), skipped: before.skipped + skipped, error }));
+      if (error?.status === 403) return;
+    }
+  }
+
+  useTask(async (signal) => {
+    const change = (part) => !signal.aborted && setFound((before) => ({ ...before, ...part }));
+    change({ busy: !isStopped });
+    if (isStopped) return;
+    try {
+      if (control.current.isLive) {
+        // The ends are taken before the search begins, so that nothing falls between the two.
+        const tail = new Tail(topic.name, filter);
+        await tail.look(signal).finally(() => void follow(tail, signal));
+      }
+      for await (const soFar of search(topic.name, filter, limit, signal)) {
+        // A longer search finds the same records first: the list does not shrink meanwhile.
+        if (soFar.records.length >= found.records.length) change(soFar);
+      }
+      change({ busy: false });
+    } catch (error) {
+      change({ busy: false, error });
+    }
+  }, [limit, isStopped]);
+
+  const records = news.records.length ? prepend(news.records, found.records, Math.max(limit, LIVE_RECORDS)) : found.records;
+  return { ...found, records, skipped: news.skipped, error: news.error ?? found.error, isStopped, stop: () => setStopped(true) };
+}
+
+function Results({ topic, filter, isLive }) {
+  const [limit, setLimit] = useState(PAGE_RECORDS);
+  const [opened, setOpened] = useState([]);
+  const control = useRef();
+  const { records, busy, searched, left, skipped, error, isStopped, stop } = useRecords(topic, filter, limit, control);
+  const isHeld = records.some((record) => opened.includes(record.id));
+  control.current = { isLive, isHeld };
+
+  const toggle = (id) => setOpened(opened.includes(id) ? opened.filter((other) => other !== id) : [...opened, id]);
+  const save = () => download(`${topic.name}.jsonl`, records.map((record) => `${JSON.stringify(exported(record))}\n`).join(''));
+  const status = [
+    plural(records.length, 'record'),
+    searched > 0 && !isLive && `${bytes(searched)} searched`,
+    busy && (left > 0 ? `${bytes(left)} left…` : 'searching…'),
+    isStopped && 'stopped',
+    isLive && !busy && (isHeld ? 'held while a record is open' : 'following'),
+    skipped > 0 && `${count(skipped)} passed over to keep up`,
+  ];
+  return html`
+    <div class="row status">
+      <span>${status.filter(Boolean).join(' · ')}</span>
+      ${busy && !isLive && html`<button class="small" onClick=${stop}>Stop</button>`}
+      ${records.length > 0 && html`<button class="small" onClick=${save}>Export</button>`}
+    </div>
+    <${Problem} error=${error} />
+    ${records.length > 0 && html`
+      <div class="record-line head" aria-hidden="true"><i /><span>Time</span><span>Partition / offset</span><span>Key</span><span>Value</span></div>`}
+    <ol class="records" aria-label="Records" onKeyDown=${step}>
+      ${records.map((record) => html`
+        <${Entry} key=${record.id} topic=${topic} record=${record} sought=${filter.text}
+            isOpen=${opened.includes(record.id)} onToggle=${() => toggle(record.id)} />`)}
+    </ol>
+    ${!records.length && !busy && !error && !isStopped && html`
+      <${Empty}>${isLive ? 'Waiting for records…' : Object.keys(filter).length ? 'No record matches.' : 'This topic has no records.'}<//>`}
+    ${!isLive && !isStopped && records.length >= limit && html`
+      <footer>
+        ${limit < RECORDS_MAX
+          ? html`<button onClick=${() => setLimit(limit * 2)}>Show more</button>`
+          : 'To go further, give a time or an offset in the filters.'}
+      </footer>`}`;
+}
+
+function step(event) {
+  const neighbour = { ArrowDown: 'nextElementSibling', ArrowUp: 'previousElementSibling' }[event.key];
+  if (!neighbour || !event.target.matches('.record-line')) return;
+  event.preventDefault();
+  event.target.parentElement[neighbour]?.firstElementChild.focus();
+}
+
+function exported({ partition, offset, timestampMs, key, value, headers }) {
+  const plain = (base64) => (base64 === undefined ? null : (decode(base64).text ?? { base64 }));
+  const named = headers.map((header) => ({ name: header.name, value: plain(header.value) }));
+  return { partition, offset: +offset, timestamp: +timestampMs, key: plain(key), value: plain(value), headers: named };
+}
+
+function Entry({ topic, record, sought, isOpen, onToggle }) {
+  const [key, value] = useMemo(() => [decode(record.key), decode(record.value)], [record.id]);
+  const { partition, offset, headers } = record;
+  const file = `${topic.name}-${partition}-${offset}`;
+  return html`
+    <li>
+      <button class="record-line" aria-expanded=${isOpen} onClick=${onToggle}>
+        <${Icon} name="next" />
+        <time>${time(record.timestampMs)}</time>
+        <span class="quiet">${partition} / ${offset}</span>
+        <span class="mono key"><${Preview} payload=${key} sought=${sought} /></span>
+        <span class="mono value"><${Preview} payload=${value} sought=${sought} /></span>
+      </button>
+      ${isOpen && html`
+        <div class="record">
+          <${Payload} title="Value" payload=${value} file="${file}.value" />
+          <div class="stack">
+            <${Payload} title="Key" payload=${key} file="${file}.key" />
+            ${headers.length > 0 && html`
+              <section class="payload" aria-label="Headers">
+                <h3>Headers</h3>
+                <div class="code">${headers.map((header) => html`<${Header} ...${header} />`)}</div>
+              </section>`}
+            <div class="row">
+              <button class="small" onClick=${() => open(html`<${Produce} topic=${topic} like=${record} />`)}>Produce a copy</button>
+              ${key.text && html`<a class="small" href=${searchLink(topic, { key: key.text })}>All of this key</a>`}
+              <a class="small" href=${searchLink(topic, { partition, offset, order: 'oldest' })}>Read on from here</a>
+            </div>
+          </div>
+        </div>`}
+    </li>`;
+}
+
+function Header({ name, value }) {
+  const payload = decode(value);
+  return html`<div><span class="name">${name}: </span>${payload.text || html`<${Preview} payload=${payload} />`}</div>`;
+}

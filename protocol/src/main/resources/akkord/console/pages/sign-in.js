@@ -1,0 +1,28 @@
+import { signIn } from '../core/api.js';
+import { fromText } from '../core/payload.js';
+import { html, useState } from '../core/view.js';
+import { Field, Problem } from '../parts/basics.js';
+import { valuesOf } from '../parts/dialog.js';
+
+export function SignIn({ reason, onSignedIn }) {
+  const [error, setError] = useState(reason);
+  const [byToken, setByToken] = useState(false);
+  function submit(event) {
+    event.preventDefault();
+    const { user, password, token } = valuesOf(event.target);
+    signIn(byToken ? `Bearer ${token.trim()}` : `Basic ${fromText(`${user}:${password}`)}`).then(onSignedIn, setError);
+  }
+  return html`
+    <form class="card stack sign-in" onSubmit=${submit}>
+      <h1 class="brand"><img src="console/style/logo.svg" alt="" />Sign in to Akkord</h1>
+      ${!isSecureContext && html`<p class="notice warn">This connection is not encrypted: others on the network can read it.</p>`}
+      ${byToken
+        ? html`<${Field} key="token" label="Token"><input name="token" type="password" autocomplete="off" required /><//>`
+        : html`
+          <${Field} label="User"><input name="user" autocomplete="username" required autofocus /><//>
+          <${Field} label="Password"><input name="password" type="password" autocomplete="current-password" required /><//>`}
+      <${Problem} error=${error} />
+      <button class="primary">Sign in</button>
+      <button type="button" class="small" onClick=${() => setByToken(!byToken)}>Use a ${byToken ? 'password' : 'token'}</button>
+    </form>`;
+}

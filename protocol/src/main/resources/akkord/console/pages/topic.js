@@ -1,0 +1,105 @@
+import { call } from '../core/api.js';
+import { byteRate, bytes, count, index, most, plural, rate } from '../core/format.js';
+import { useHistory, usePoll } from '../core/hooks.js';
+import { go, link } from '../core/place.js';
+import { html } from '../core/view.js';
+import { Badge, Bar, Card, Field, Figures, Heading, Icon, Problem, Silent } from '../parts/basics.js';
+import { Chart } from '../parts/chart.js';
+import { Deletion, Dialog, open } from '../parts/dialog.js';
+import { Table } from '../parts/table.js';
+import { GROUP_COLUMNS, readersByTopic } from './groups.js';
+import { Messages } from './messages.js';
+import { Produce } from './produce.js';
+import { Settings } from './settings.js';
+
+const TABS = { Messages, Partitions, Readers, Settings };
+const DAY_SECONDS = 86400;
+
+export function Topic({ name, tab, query }) {
+  const shown = Object.keys(TABS).find((title) => title.toLowerCase() === tab) ?? 'Messages';
+  const { data, error } = usePoll('Topics/Describe', { name }, shown === 'Partitions' ? 5000 : 30000);
+  const measured = usePoll('Monitor/MeasureTopics', { topic: name });
+  const usage = measured.data?.topics[0];
+  const history = useHistory(usage, (now) => ({ ...now.throughput, size: +now.sizeBytes }));
+  const topic = data?.topic;
+  if (!topic) return html`<${Heading} title=${name} within="Topics" /><${Problem} error=${error} />`;
+
+  const remove = () => call('Topics/Delete', { name }).then(() => go(link('topics')));
+  const flow = usage?.throughput;
+  return html`
+    <${Heading} title=${name} within="Topics">
+      <button class="danger" onClick=${() => open(html`<${Deletion} noun="topic" name=${name} loss="all its records" onDelete=${remove} />`)}>
+        Delete
+      </button>
+      <button class="primary" onClick=${() => open(html`<${Produce} topic=${topic} />`)}><${Icon} name="plus" />Produce</button>
+    <//>
+    <${Problem} error=${measured.error} />
+    <${Silent} answer=${measured.data} />
+    <${Figures} items=${[
+      ['Records', count(usage?.offsets), `in ${plural(topic.partitions.length, 'partition')}`],
+      ['Size', bytes(usage?.sizeBytes), `× ${plural(topic.partitions[0].replicas.length, 'replica')}`],
+      ['In', rate(flow?.recordsIn), `${bytes(flow?.bytesIn * DAY_SECONDS)} a day at this rate`],
+      ['Out', byteRate(flow?.bytesOut), 'to all readers'],
+    ]} />
+    <nav class="tabs" aria-label="Topic">
+      ${Object.keys(TABS).map((title) => html`
+        <a href=${link('topics', name, title.toLowerCase())} aria-current=${title === shown && 'page'}>${title}</a>`)}
+    </nav>
+    <${TABS[shown]} key=${topic.id} topic=${topic} usage=${usage} history=${history} filter=${query} />`;
+}
+
+function Readers({ topic }) {
+  const { data, error } = usePoll('Monitor/MeasureGroups');
+  const rows = data && (readersByTopic(data).get(topic.name) ?? []);
+  return html`
+    <${Problem} error=${error} />
+    <${Card}><${Table} columns=${GROUP_COLUMNS} rows=${rows} empty="No group has committed an offset of this topic." /><//>`;
+}
+
+const Replicas = ({ partition }) => html`
+  <div class="row">
+    ${partition.replicas.map((node) => (partition.inSyncReplicas.includes(node)
+      ? html`<${Badge} tone="good">${node}<//>`
+      : html`<${Badge} tone="warn">${node} out of sync<//>`))}
+  </div>`;
+
+function Partitions({ topic, usage, history }) {
+  const used = index(usage?.partitions, (one) => one.partition);
+  const rows = topic.partitions.map((one) => ({ ...one, ...used.get(one.partition) }));
+  const largest = most(rows, (one) => one.sizeBytes ?? 0);
+  const columns = [
+    {
+      title: 'Partition',
+      of: (one) => one.partition,
+      show: (number) => html`<a class="title" href="${link('topics', topic.name, 'messages')}?partition=${number}">${number}</a>`,
+    },
+    {
+      title: 'Leader',
+      of: (one) => one.leader,
+      show: (node, one) => (one.offlineReason ? html`<p class="notice bad">${one.offlineReason}</p>` : `Node ${node}`),
+    },
+    { title: 'Replicas', of: (one) => one.inSyncReplicas.length, show: (_, one) => html`<${Replicas} partition=${one} />` },
+    { title: 'Epoch', number: true, minor: true, of: (one) => one.leaderEpoch },
+    { title: 'Start', number: true, minor: true, of: (one) => one.logStartOffset, show: count },
+    { title: 'End', number: true, of: (one) => one.highWatermark, show: count },
+    { title: 'Size', number: true, of: (one) => one.sizeBytes, show: (size) => html`${bytes(size)}<${Bar} share=${size / largest} />` },
+  ];
+  const add = html`<button onClick=${() => open(html`<${MorePartitions} topic=${topic} />`)}>Add partitions</button>`;
+  return html`
+    <div class="columns">
+      <${Chart} title="Growth" points=${history} lines=${{ Size: 'size' }} format=${bytes} />
+      <${Chart} title="Throughput" points=${history} lines=${{ In: 'bytesIn', Out: 'bytesOut' }} format=${byteRate} />
+    </div>
+    <${Card} title="Partitions" aside=${add}><${Table} columns=${columns} rows=${rows} /><//>`;
+}
+
+function MorePartitions({ topic: { name, partitions } }) {
+  const add = ({ total }) => call('Topics/AddPartitions', { name, total }).then(() => `${name} has ${total} partitions.`);
+  return html`
+    <${Dialog} title="Add partitions" action="Add" onSubmit=${add}>
+      <p>New records of a key may go to another partition than its earlier ones. Partitions cannot be removed again.</p>
+      <${Field} label="Partitions in all" hint="now ${partitions.length}">
+        <input name="total" type="number" min=${partitions.length + 1} required />
+      <//>
+    <//>`;
+}

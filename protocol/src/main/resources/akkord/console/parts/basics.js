@@ -1,0 +1,63 @@
+// The small things that every page is made of.
+import { link } from '../core/place.js';
+import { html } from '../core/view.js';
+
+const ICONS = {
+  cluster: 'M4 5h16v5H4zM4 14h16v5H4zM7.5 7.5h.01M7.5 16.5h.01',
+  topics: 'M4 6h10M4 12h16M4 18h13',
+  groups: 'M9 11a3 3 0 1 0 0-6 3 3 0 0 0 0 6M3 19c0-6 12-6 12 0M16 5c4 1 4 5 0 6M18 15c2 1 3 2 3 4',
+  story: 'M12 20a8 8 0 1 0 0-16 8 8 0 0 0 0 16M12 8v4l3 2',
+  search: 'M10 16a6 6 0 1 0 0-12 6 6 0 0 0 0 12M15 15l5 5',
+  theme: 'M19 15A8 8 0 1 1 10 4c-2 7 2 12 9 11',
+  leave: 'M10 5H5v14h5M10 12h10M16 8l4 4-4 4',
+  plus: 'M12 5v14M5 12h14',
+  next: 'M9 6l6 6-6 6',
+};
+
+export const Icon = ({ name }) => html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
+
+/** The tone is good, warn, bad, accent, or none. */
+export const Badge = ({ tone = '', children }) => html`<span class="badge ${tone}">${children}</span>`;
+
+export const Empty = ({ children }) => html`<p class="empty">${children}</p>`;
+
+export const Problem = ({ error }) =>
+  (error ? html`<p class="notice ${error.status === 403 ? '' : 'bad'}" role="alert">${error.message}</p>` : null);
+
+/** Says whose part is missing from an answer of the service Monitor. */
+export const Silent = ({ answer }) => (answer?.silentNodes.length
+  ? html`<p class="notice warn">These numbers are without node ${answer.silentNodes.join(' and ')}: no answer.</p>`
+  : null);
+
+export const Heading = ({ title, within, note, children }) => html`
+  <header class="heading">
+    <div>
+      ${within && html`<a class="crumb" href=${link(within.toLowerCase())}>${within}<${Icon} name="next" /></a>`}
+      <h1>${title}</h1>
+      ${note && html`<p class="row quiet">${note}</p>`}
+    </div>
+    <div class="row">${children}</div>
+  </header>`;
+
+export const Card = ({ title, aside, children }) => html`
+  <section class="card" aria-label=${title}>
+    ${title && html`<header><h2>${title}</h2>${aside}</header>`}
+    ${children}
+  </section>`;
+
+/** `items` are `[label, value, note]`. */
+export const Figures = ({ items }) => html`
+  <dl class="figures">
+    ${items.map(([label, value, note]) => html`<div><dt>${label}</dt><dd>${value}<small>${note}</small></dd></div>`)}
+  </dl>`;
+
+export const Bar = ({ share, tone = '' }) =>
+  html`<span class="bar ${tone}"><i style=${{ width: `${Math.min(1, share || 0) * 100}%` }} /></span>`;
+
+export const Field = ({ label, hint, children }) =>
+  html`<label class="field"><span>${label} <small>${hint}</small></span>${children}</label>`;
+
+export const Filter = ({ label, onText }) =>
+  html`<input type="search" aria-label=${label} placeholder=${label} onInput=${(event) => onText(event.target.value)} />`;
+
+export const matches = (text, sought) => text.toLowerCase().includes(sought.trim().toLowerCase());
