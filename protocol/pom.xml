@@ -16,6 +16,15 @@
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-parsing_${scala.binary}</artifactId></dependency>
     <dependency><groupId>com.lightbend.akka.grpc</groupId><artifactId>akka-grpc-runtime_${scala.binary}</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId>
+      <exclusions>
+        <!-- Guava brings newer ones. -->
+        <exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion>
+        <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <!-- Kafka's StandardAuthorizer, with which a test compares the rules of ACLs -->

@@ -300,7 +300,7 @@ public final class RunningNode implements AutoCloseable {
         return process.isAlive();
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 

@@ -7,6 +7,7 @@ import akkord.protocol.door.grpc.OpenDoor;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpDoor;
 import akkord.protocol.door.http.Route;
+import akkord.protocol.door.http.console.ConsoleRoutes;
 import akkord.protocol.door.http.consumer.ConsumerRoutes;
 import akkord.protocol.door.http.follow.FollowRoutes;
 import akkord.protocol.door.http.produce.ProduceRoutes;
@@ -42,6 +43,7 @@ final class HttpRoutes {
         routes.addAll(new ProduceRoutes(producers).all());
         routes.addAll(new FollowRoutes(context, producers).all());
         routes.addAll(new ConsumerRoutes(context, TopicRegex::names).all());
+        routes.addAll(ConsoleRoutes.all(context.system()));
         return routes;
     }
 }

@@ -26,6 +26,7 @@ import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metrics.Reporter;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authorization.AclAuthorizer;
 import akkord.protocol.security.listener.NodeSecurity;
@@ -43,6 +44,7 @@ import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -260,16 +262,20 @@ final class NodeStart {
         if (logs.join().isRecovered()) ofThisProcess.logsAreWhole();
         BESIDE.execute(() -> tidy(logs.join(), image, control.link(), ofThisProcess));
         LOG.debug("{} partitions are open", opened);
-        openDoors(
+        KafkaDoor kafkaDoor = openDoors(
                 actors,
                 addresses,
                 listeners,
                 steps.await("making the gRPC port", grpc),
                 steps.await("making the Kafka port", kafka));
+        Reporter ofJournal =
+                new JournalMetrics(control.quorum()::latest, data.path().resolve(StartPlan.JOURNAL_FOLDER));
+        List<Reporter> reporters = List.of(kafkaDoor.newMetrics(), events.metrics(), ofJournal);
+        NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", grpc.join().monitor().start(actors, reporters));
         return new Node(settings, addresses, data, actors);
     }
 
-    private void openDoors(
+    private KafkaDoor openDoors(
             ActorSystem<?> actors,
             Addresses addresses,
             KafkaListeners listeners,
@@ -281,7 +287,7 @@ final class NodeStart {
         OpenDoor door = steps.await("opening the gRPC port", opening);
         NodeStop.at(actors, Step.CLOSE_DOORS, "gRPC port", door::unbind);
         NodeStop.at(actors, Step.DRAIN_DOORS, "gRPC calls", door::drain);
-        steps.await("opening the Kafka port", beside);
+        return steps.await("opening the Kafka port", beside);
     }
 
     private PartitionPlane partitions(

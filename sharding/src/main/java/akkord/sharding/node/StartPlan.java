@@ -28,7 +28,7 @@ record StartPlan(
         boolean votesAnew) {
 
     /** Under the data folder. */
-    private static final String JOURNAL_FOLDER = "journal";
+    static final String JOURNAL_FOLDER = "journal";
 
     private static final String COPIED =
             " Or, while most of the other nodes that vote in the journal are up, remove that folder"

@@ -6,6 +6,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.DescribeFoldersResponse;
 import akkord.protocol.grpc.v1.FolderDescription;
 import akkord.protocol.grpc.v1.FolderReplica;
+import akkord.protocol.grpc.v1.FolderUsage;
 import akkord.protocol.grpc.v1.MoveReplicaRequest;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LogFolders;
@@ -114,9 +115,15 @@ final class FolderCalls {
     }
 
     /** Without their replicas. */
-    List<FolderDescription> disks() {
+    List<FolderUsage> disks() {
         return context.folders().all().stream()
-                .map(folder -> disk(folder).build())
+                .map(FolderCalls::disk)
+                .map(disk -> FolderUsage.newBuilder()
+                        .setPath(disk.getPath())
+                        .setFailure(disk.getFailure())
+                        .setTotalBytes(disk.getTotalBytes())
+                        .setUsableBytes(disk.getUsableBytes())
+                        .build())
                 .toList();
     }
 }

@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.javadsl.TLSPlacebo;
 import akkord.protocol.door.grpc.access.PortAccess;
+import akkord.protocol.door.grpc.monitor.MonitorService;
 import akkord.protocol.door.grpc.port.HttpPort;
 import akkord.protocol.door.grpc.rights.MethodRights;
 import akkord.protocol.share.DeadLetters;
@@ -25,6 +26,7 @@ public final class GrpcDoor {
     private final PortPage page;
     private final GuardedRequests requests;
     private final DeadLetters letters;
+    private final MonitorService monitor;
     private final String host;
     private final int port;
 
@@ -36,6 +38,7 @@ public final class GrpcDoor {
         GrpcServices.Services made = GrpcServices.create(system, context, settings);
         health = made.health();
         letters = made.letters();
+        monitor = made.monitor();
         requests = new GuardedRequests(system, context, settings, made);
         server = new HttpPort(
                 system.classicSystem(),
@@ -64,6 +67,11 @@ public final class GrpcDoor {
     /** Writes them by the same ways as clients do; also before the door is open, and with it closed. */
     public DeadLetters deadLetters() {
         return letters;
+    }
+
+    /** Without any check of rights: for the node, to start its sampling. */
+    public MonitorService monitor() {
+        return monitor;
     }
 
     /** For whatever else is served on this port. */

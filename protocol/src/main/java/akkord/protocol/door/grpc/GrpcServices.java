@@ -20,6 +20,9 @@ import akkord.protocol.door.grpc.deadletter.DeadLetterContext;
 import akkord.protocol.door.grpc.deadletter.DeadLetterCopy;
 import akkord.protocol.door.grpc.deadletter.DeadLetterSettings;
 import akkord.protocol.door.grpc.feature.FeaturesService;
+import akkord.protocol.door.grpc.monitor.MonitorContext;
+import akkord.protocol.door.grpc.monitor.MonitorService;
+import akkord.protocol.door.grpc.monitor.MonitorSettings;
 import akkord.protocol.door.grpc.query.QueryContext;
 import akkord.protocol.door.grpc.query.QueryService;
 import akkord.protocol.door.grpc.query.QuerySettings;
@@ -46,6 +49,9 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.GroupsHandlerFactory;
+import akkord.protocol.grpc.v1.Monitor;
+import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.MonitorHandlerFactory;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.PeersHandlerFactory;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -83,7 +89,8 @@ final class GrpcServices {
             List<ServiceRow<?>> rows,
             Function<HttpRequest, CompletionStage<HttpResponse>> reflection,
             HealthService health,
-            DeadLetters letters) {}
+            DeadLetters letters,
+            MonitorService monitor) {}
 
     /** Each method of these needs a row in {@code MethodRights}. */
     static Services create(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
@@ -93,6 +100,7 @@ final class GrpcServices {
         ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, everywhere.forMembers()));
         ProduceCall produce = new ProduceCall(system, context, settings, creation);
         GroupsService groups = new GroupsService(context);
+        MonitorService monitor = monitor(system, context, groups);
         List<ServiceRow<?>> rows = new ArrayList<>(List.of(
                 new ServiceRow<>(
                         Producer.description,
@@ -106,6 +114,7 @@ final class GrpcServices {
                         Topics.class,
                         new TopicsService(context, creation),
                         TopicsHandlerFactory::create),
+                new ServiceRow<>(Monitor.description, Monitor.class, monitor, MonitorHandlerFactory::create),
                 new ServiceRow<>(Groups.description, Groups.class, groups, GroupsHandlerFactory::create),
                 new ServiceRow<>(
                         Transactions.description,
@@ -143,7 +152,8 @@ final class GrpcServices {
                 List.copyOf(rows),
                 reflection,
                 health,
-                new DeadLetterCopy(letters(system, context, fetch, produce, creation)));
+                new DeadLetterCopy(letters(system, context, fetch, produce, creation)),
+                monitor);
     }
 
     private static Backups backups(ActorSystem<?> system, DoorContext context) {
@@ -224,6 +234,26 @@ final class GrpcServices {
                 group -> configs.of(group).text("share.isolation.level").equals("read_uncommitted");
         return new ConsumeContext(
                 context.groups(), context.shares(), starts, uncommitted, context.metadata(), fetch, settings);
+    }
+
+    private static MonitorService monitor(ActorSystem<?> system, DoorContext context, GroupsService groups) {
+        PeerClients<MonitorClient> peers = new PeerClients<>(
+                context.peers(system),
+                MonitorClient::create,
+                channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
+        TopicConfigs configs = new TopicConfigs(context.settings());
+        return new MonitorService(new MonitorContext(
+                context.nodeId(),
+                context.version(),
+                context.partitions(),
+                context.metadata(),
+                topic -> configs.of(topic).minInsyncReplicas(),
+                new FolderCalls(context)::disks,
+                () -> context.groups().listHere(),
+                groups::describe,
+                peers::of,
+                system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
+                MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))));
     }
 
     private static Query queries(ActorSystem<?> system, DoorContext context) {

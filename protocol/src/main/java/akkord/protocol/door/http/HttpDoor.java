@@ -83,6 +83,12 @@ public final class HttpDoor {
         return switch (error.status()) {
             case 401 ->
                 response.addHeaders(access.schemes().stream()
+                        // a page that asks for credentials itself says so by this header: Basic would make the browser
+                        // ask, too
+                        .map(scheme -> scheme.equals("Basic")
+                                        && request.getHeader("X-Requested-With").isPresent()
+                                ? "X-Basic"
+                                : scheme)
                         .<HttpHeader>map(scheme -> RawHeader.create("WWW-Authenticate", scheme + " realm=\"Akkord\""))
                         .toList());
             case 405 -> response.addHeader(RawHeader.create("Allow", table.methods(request)));

@@ -4,6 +4,7 @@ import akkord.protocol.door.kafka.connection.Listener;
 import akkord.protocol.door.kafka.connection.ListenerPort;
 import akkord.protocol.door.kafka.connection.Services;
 import akkord.protocol.door.kafka.connection.TransferCounters;
+import akkord.protocol.metrics.Reporter;
 import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -22,8 +23,15 @@ public final class KafkaDoor {
     private final ThreadPoolExecutor workers;
     private final TransferCounters counters;
     private final RequestTable table;
+    private final KafkaDoorSettings settings;
 
-    private KafkaDoor(Listener listener, ThreadPoolExecutor workers, TransferCounters counters, RequestTable table) {
+    private KafkaDoor(
+            Listener listener,
+            ThreadPoolExecutor workers,
+            TransferCounters counters,
+            RequestTable table,
+            KafkaDoorSettings settings) {
+        this.settings = settings;
         this.table = table;
         this.listener = listener;
         this.workers = workers;
@@ -86,7 +94,7 @@ public final class KafkaDoor {
         /** Opens a port for each listener; they share threads, memory and the limits on connections. */
         public CompletionStage<KafkaDoor> bind(List<ListenerPort> ports) {
             return Listener.bind(settings.listener(), services, settings.transport(), ports)
-                    .thenApply(listener -> new KafkaDoor(listener, workers, counters, table))
+                    .thenApply(listener -> new KafkaDoor(listener, workers, counters, table, settings))
                     .whenComplete((door, failure) -> {
                         if (failure != null) workers.shutdown();
                     });
@@ -108,6 +116,11 @@ public final class KafkaDoor {
 
     public TransferCounters counters() {
         return counters;
+    }
+
+    /** Shares of time are measured from now on. */
+    public Reporter newMetrics() {
+        return new KafkaDoorMetrics(this, settings);
     }
 
     /** Takes nothing more, answers what is under way within the drain timeout, then closes everything. */

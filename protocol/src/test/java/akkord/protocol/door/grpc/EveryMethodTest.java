@@ -149,8 +149,13 @@ class EveryMethodTest {
     @Test
     void noAnswerNamesWhatTheRequestDidNotAndTheCallerMayNotSee() throws Exception {
         // their answers name only what their requests did
-        Set<String> echoes =
-                Set.of("Fetch/Fetch", "Fetch/FetchStream", "Query/Query", "Consumer/Consume", "Transactions/ListOpen");
+        Set<String> echoes = Set.of(
+                "Fetch/Fetch",
+                "Fetch/FetchStream",
+                "Query/Query",
+                "Consumer/Consume",
+                "Transactions/ListOpen",
+                "Monitor/MeasurePositions");
         Rights rights = allBut(resource -> resource.name().equals(SECRET) || resource.equals(Resource.CLUSTER));
         for (Map.Entry<String, MethodDescriptor> method : ProtoMethods.all().entrySet()) {
             String name = method.getKey().replace("akkord.v1.", "");

@@ -45,9 +45,7 @@ record LocalReplica(PartitionView view, TopicImage topic, PartitionImage decided
 
     /** As in Kafka only the leader says so, and replicas that a reassignment is adding are not missed. */
     boolean isUnderReplicated() {
-        return leads()
-                && inSync()
-                        < decided.replicas().size() - decided.addingReplicas().size();
+        return leads() && inSync() < decided.replicationFactor();
     }
 
     int inSync() {

@@ -3,7 +3,7 @@ package akkord.protocol.door.grpc.monitor;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupResponse;
-import akkord.protocol.grpc.v1.FolderDescription;
+import akkord.protocol.grpc.v1.FolderUsage;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
@@ -35,7 +35,7 @@ public record MonitorContext(
         LocalPartitions partitions,
         MetadataCache metadata,
         ToIntFunction<TopicImage> minInSync,
-        Supplier<List<FolderDescription>> disks,
+        Supplier<List<FolderUsage>> disks,
         Supplier<CompletionStage<List<GroupListing>>> groupsHere,
         Function<DescribeGroupRequest, CompletionStage<DescribeGroupResponse>> describeGroup,
         Function<NodeImage, Monitor> peers,

@@ -7,6 +7,7 @@ import java.time.Duration;
 public record MonitorSettings(
         boolean partitions,
         boolean groupLag,
+        boolean jmxAlways,
         int jmxBeansMax,
         Duration sampleInterval,
         int samplesMax,
@@ -20,6 +21,7 @@ public record MonitorSettings(
         return new MonitorSettings(
                 metrics.getBoolean("partitions"),
                 metrics.getBoolean("group-lag"),
+                metrics.getBoolean("jmx-always"),
                 metrics.getInt("jmx-beans-max"),
                 metrics.getDuration("sample-interval"),
                 metrics.getInt("samples-max"),

@@ -1,6 +1,6 @@
 package akkord.protocol.door.grpc.monitor;
 
-import akkord.protocol.grpc.v1.FolderDescription;
+import akkord.protocol.grpc.v1.FolderUsage;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metrics.Family;
@@ -100,8 +100,8 @@ final class NodeMetrics implements Reporter {
     }
 
     private List<Family> disks() {
-        List<FolderDescription> all = context.disks().get();
-        List<FolderDescription> good =
+        List<FolderUsage> all = context.disks().get();
+        List<FolderUsage> good =
                 all.stream().filter(folder -> folder.getFailure().isEmpty()).toList();
         return List.of(
                 Metric.of(
@@ -110,8 +110,8 @@ final class NodeMetrics implements Reporter {
                                 "Folders that have failed.")
                         .is(all.size() - good.size()),
                 Metric.named(Kind.GAUGE, "akkord_disk_size_bytes", "The size of a folder's disk.", "folder")
-                        .over(good, folder -> List.of(folder.getPath()), FolderDescription::getTotalBytes),
+                        .over(good, folder -> List.of(folder.getPath()), FolderUsage::getTotalBytes),
                 Metric.named(Kind.GAUGE, "akkord_disk_usable_bytes", "What is free on a folder's disk.", "folder")
-                        .over(good, folder -> List.of(folder.getPath()), FolderDescription::getUsableBytes));
+                        .over(good, folder -> List.of(folder.getPath()), FolderUsage::getUsableBytes));
     }
 }

@@ -4,10 +4,10 @@ import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.MetricBeans;
 import akkord.protocol.metrics.Traffic;
 import java.lang.management.ManagementFactory;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import javax.management.MBeanServerFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,12 +34,28 @@ final class Sampler {
         Traffic traffic = context.partitions().allTraffic();
         traffic.keepOnly(context.metadata().image().topics().keySet());
         throughputs.sample(traffic, seconds());
-        // The JVM makes its server for the first agent or client of JMX: a node that has none pays for no beans.
-        if (context.settings().jmxBeansMax() == 0
-                || MBeanServerFactory.findMBeanServer(null).isEmpty()) return;
+        if (beans == null && !areBeansWanted()) return;
         families.get().thenAcceptAsync(this::show, context.thread()).whenComplete((shown, failure) -> {
             if (failure != null && !stopped) LOG.warn("the JMX beans could not be brought up to date", failure);
         });
+    }
+
+    /** A node that nobody reads by JMX pays for no beans. That the JVM has a server for them says nothing: Ratis makes one. */
+    private boolean areBeansWanted() {
+        if (context.settings().jmxBeansMax() == 0) return false;
+        return context.settings().jmxAlways()
+                || hasConnector()
+                || ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                        .anyMatch(option -> option.startsWith("-javaagent"));
+    }
+
+    /** The JDK has no other public sign of a connector that a tool has started by attaching than its thread. */
+    private static boolean hasConnector() {
+        ThreadGroup all = Thread.currentThread().getThreadGroup();
+        while (all.getParent() != null) all = all.getParent();
+        Thread[] threads = new Thread[all.activeCount()];
+        return Arrays.stream(threads, 0, all.enumerate(threads))
+                .anyMatch(thread -> thread.getName().startsWith("RMI TCP Accept"));
     }
 
     private void show(List<Family> now) {

@@ -132,6 +132,12 @@ public final class MethodRights {
             row("Backups/ReadBatches").needsOnCluster(ALTER),
             row("Backups/RestoreGroup").needsOnCluster(ALTER),
             row("Backups/RestoreSettings").needsOnCluster(ALTER),
+            // metrics
+            row("Monitor/Scrape").checks(MonitorRights::scrape),
+            row("Monitor/MeasureNodes").needsOnCluster(DESCRIBE),
+            row("Monitor/MeasureTopics").checks(MonitorRights::namedTopic).shows(MonitorRights::topics),
+            row("Monitor/MeasureGroups").checks(MonitorRights::namedGroup).shows(MonitorRights::groups),
+            row("Monitor/MeasurePositions").openTo(Audience.NODES),
             // users, ACLs and quotas
             row("Security/SetUser").needsOnCluster(ALTER),
             row("Security/ListUsers").needsOnCluster(DESCRIBE),

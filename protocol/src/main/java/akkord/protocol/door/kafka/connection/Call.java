@@ -47,6 +47,8 @@ public final class Call {
     private final @Nullable String clientId;
     private final int bodyAt;
     private final int elements;
+    private final String metricName;
+    private final long readNanos = System.nanoTime();
     private final AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
     private final AtomicBoolean freed = new AtomicBoolean();
     private volatile boolean abandoned;
@@ -68,6 +70,7 @@ public final class Call {
         this.clientId = decoded.header().clientId();
         this.bodyAt = decoded.bodyAt();
         this.elements = decoded.elements();
+        this.metricName = RequestTimes.name(kind.key(), decoded.body());
     }
 
     public ApiKeys key() {
@@ -277,6 +280,10 @@ public final class Call {
 
     int correlationId() {
         return correlationId;
+    }
+
+    void recordTimeIn(RequestTimes times) {
+        times.record(metricName, System.nanoTime() - readNanos);
     }
 
     int elements() {

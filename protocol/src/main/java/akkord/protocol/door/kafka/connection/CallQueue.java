@@ -21,6 +21,7 @@ final class CallQueue {
     private final Runnable scheduleDrain;
     private final Consumer<String> endConnection;
     private final ResponseEncoder encoder;
+    private final RequestTimes times;
     private final UnsentAnswers unsentOfAll;
     /** Of answers, without regions. */
     private final UnsentAnswers.Share unsent;
@@ -43,6 +44,7 @@ final class CallQueue {
             Runnable scheduleDrain,
             Consumer<String> endConnection) {
         this.settings = settings;
+        this.times = counters.times();
         this.channel = channel;
         this.liveness = liveness;
         this.scheduleDrain = scheduleDrain;
@@ -114,6 +116,7 @@ final class CallQueue {
     private boolean conclude(Call call) {
         Outcome outcome = call.outcome();
         call.releaseBytes();
+        call.recordTimeIn(times);
         if (outcome instanceof Outcome.HangUp hangUp) {
             endConnection.accept(hangUp.why());
             abandonUnderWay();

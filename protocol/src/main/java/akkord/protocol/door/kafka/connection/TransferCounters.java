@@ -9,9 +9,10 @@ import java.util.concurrent.atomic.LongAdder;
  * @param regionBytes their bytes
  * @param copiedBytes bytes of records that were few enough to be copied into the answer
  */
-public record TransferCounters(LongAdder requests, LongAdder regions, LongAdder regionBytes, LongAdder copiedBytes) {
+public record TransferCounters(
+        LongAdder requests, LongAdder regions, LongAdder regionBytes, LongAdder copiedBytes, RequestTimes times) {
 
     public TransferCounters() {
-        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
+        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new RequestTimes());
     }
 }

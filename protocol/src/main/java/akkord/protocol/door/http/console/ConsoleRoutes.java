@@ -1,0 +1,120 @@
+package akkord.protocol.door.http.console;
+
+import static akkord.protocol.door.http.console.JsonMethods.streaming;
+import static akkord.protocol.door.http.console.JsonMethods.unary;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpResponse;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import akkord.protocol.door.http.HttpCall;
+import akkord.protocol.door.http.Json;
+import akkord.protocol.door.http.Route;
+import akkord.protocol.door.http.Schema;
+import akkord.protocol.grpc.v1.AddPartitionsRequest;
+import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.Cluster;
+import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DeleteTopicRequest;
+import akkord.protocol.grpc.v1.DescribeClusterRequest;
+import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.Groups;
+import akkord.protocol.grpc.v1.ListGroupsRequest;
+import akkord.protocol.grpc.v1.ListTopicsRequest;
+import akkord.protocol.grpc.v1.MeasureGroupsRequest;
+import akkord.protocol.grpc.v1.MeasureNodesRequest;
+import akkord.protocol.grpc.v1.MeasureTopicsRequest;
+import akkord.protocol.grpc.v1.Monitor;
+import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.ScrapeRequest;
+import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
+import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.grpc.v1.WatchClusterRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The routes of the console and of Prometheus. */
+public final class ConsoleRoutes {
+
+    private static final ContentType EXPOSITION = ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
+
+    private ConsoleRoutes() {}
+
+    public static List<Route> all(ActorSystem<?> system) {
+        List<Route> routes = new ArrayList<>();
+        routes.add(Route.get("/metrics", "This node's metrics, for Prometheus")
+                .answers(Schema.TEXT, "text/plain")
+                .to(call -> metrics(call, system)));
+        if (!system.settings().config().getBoolean("akkord.console.enabled")) return routes;
+        ConsoleFiles files = new ConsoleFiles();
+        routes.add(Route.get("/", "The console")
+                .answers(Schema.TEXT, "text/html")
+                .answers(304)
+                .withoutCredentials()
+                .to(call -> completedFuture(files.answer(call, "index.html"))));
+        routes.add(Route.get("/console/{folder}/{file}", "A file of the console")
+                .answers(Schema.TEXT, "text/javascript", "text/css", "image/svg+xml")
+                .answers(304)
+                .withoutCredentials()
+                .to(call -> completedFuture(files.answer(call, call.path("folder") + "/" + call.path("file")))));
+        routes.add(Route.get("/console/session", "Who the caller is")
+                .answers(Schema.OBJECT.with("principal", Schema.TEXT), Json.TYPE)
+                .to(call -> completedFuture(
+                        Json.ok(Map.of("principal", call.caller().principal())))));
+        routes.addAll(methods());
+        return routes;
+    }
+
+    /** The gRPC methods that pages call. */
+    private static List<Route> methods() {
+        return List.of(
+                unary(Cluster.class, "Describe", DescribeClusterRequest::getDefaultInstance, Cluster::describe),
+                streaming(Cluster.class, "Watch", WatchClusterRequest::getDefaultInstance, Cluster::watch),
+                unary(Topics.class, "List", ListTopicsRequest::getDefaultInstance, Topics::list),
+                unary(Topics.class, "Describe", DescribeTopicRequest::getDefaultInstance, Topics::describe),
+                unary(Topics.class, "Create", CreateTopicRequest::getDefaultInstance, Topics::create),
+                unary(Topics.class, "Delete", DeleteTopicRequest::getDefaultInstance, Topics::delete),
+                unary(Topics.class, "AlterConfig", AlterTopicConfigRequest::getDefaultInstance, Topics::alterConfig),
+                unary(Topics.class, "AddPartitions", AddPartitionsRequest::getDefaultInstance, Topics::addPartitions),
+                unary(Producer.class, "Produce", ProduceRequest::getDefaultInstance, Producer::produce),
+                unary(Fetch.class, "Fetch", FetchRequest::getDefaultInstance, Fetch::fetch),
+                streaming(Query.class, "Query", QueryRequest::getDefaultInstance, Query::query),
+                unary(Groups.class, "List", ListGroupsRequest::getDefaultInstance, Groups::list),
+                unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
+                unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
+                unary(Groups.class, "Delete", DeleteGroupRequest::getDefaultInstance, Groups::delete),
+                unary(Monitor.class, "MeasureNodes", MeasureNodesRequest::getDefaultInstance, Monitor::measureNodes),
+                unary(Monitor.class, "MeasureTopics", MeasureTopicsRequest::getDefaultInstance, Monitor::measureTopics),
+                unary(
+                        Monitor.class,
+                        "MeasureGroups",
+                        MeasureGroupsRequest::getDefaultInstance,
+                        Monitor::measureGroups));
+    }
+
+    private static CompletionStage<HttpResponse> metrics(HttpCall call, ActorSystem<?> system) {
+        // The status waits for the first piece: a refusal must not look like a node without metrics.
+        return call.service(Monitor.class)
+                .scrape(ScrapeRequest.getDefaultInstance())
+                .map(piece -> ByteString.fromArrayUnsafe(piece.getText().toByteArray()))
+                .prefixAndTail(1)
+                .runWith(Sink.head(), system)
+                .thenApply(text -> HttpResponse.create()
+                        .withEntity(HttpEntities.createChunked(
+                                EXPOSITION, Source.from(text.first()).concat(text.second()))));
+    }
+}

@@ -1,0 +1,54 @@
+// One page in the browser CHROMIUM, for the node whose console is at CONSOLE. A test fails if a script of the page has failed.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { chromium } from 'playwright-core';
+
+export const { CONSOLE, KAFKA } = process.env;
+
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM,
+  args: ['--disable-gpu', '--disable-quic', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'],
+});
+// The authority of a secured node is made by the test, and unknown to the browser.
+export const context = await browser.newContext({ reducedMotion: 'reduce', timezoneId: 'UTC', ignoreHTTPSErrors: true });
+context.setDefaultTimeout(45000);
+export const page = await context.newPage();
+
+const faults = [];
+page.on('pageerror', (error) => faults.push(error.stack));
+page.on('console', (line) => line.type() === 'error' && !line.text().startsWith('Failed to load resource') && faults.push(line.text()));
+after(() => browser.close());
+
+let hasFailed = false;
+
+/** A test that goes on from the one before, and so is not tried after a failure. */
+export const step = (name, body) => test(name, async (t) => {
+  if (hasFailed) return t.skip();
+  try {
+    await body(t);
+    assert.deepEqual(faults, []);
+  } catch (failure) {
+    hasFailed = true;
+    t.diagnostic(`${faults} The page says: ${(await page.innerText('body')).replace(/\s+/g, ' ')}`);
+    throw failure;
+  }
+});
+
+export const dialog = page.getByRole('dialog');
+export const region = (name) => page.getByRole('region', { name, exact: true });
+export const visit = (path) => page.goto(`${CONSOLE}/#/${path}`);
+export const press = (name, within = page) => within.getByRole('button', { name, exact: true }).click();
+export const see = (text, within = page) => within.getByText(text).first().waitFor();
+
+export async function fill(values) {
+  for (const [name, value] of Object.entries(values)) await page.locator(`[name="${name}"]`).last().fill(value);
+}
+
+/** Presses a dialog's button, and waits until the node has done it. */
+export async function submit(action) {
+  await press(action, dialog);
+  await dialog.waitFor({ state: 'detached' });
+}
+
+export const post = (method, body, headers) =>
+  fetch(`${CONSOLE}/console/api/${method}`, { method: 'POST', headers: { 'Content-Type': 'application/json', ...headers }, body });

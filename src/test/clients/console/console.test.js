@@ -1,0 +1,184 @@
+// A day with the console; each test goes on from the one before. Others write and read by kcat, at the Kafka port KAFKA.
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { CONSOLE, context, dialog, fill, KAFKA, page, post, press, region, see, step, submit, visit } from './browser.js';
+
+const MARKUP = '<img src=x onerror=document.title=1><b id=planted>';
+const GROUP = `billing/?#% ${MARKUP}`;
+const ORDER = '{"id":12345678901234567890,"lines":[{"item":"crème"}]}';
+
+const records = page.getByRole('list', { name: 'Records' });
+const kcat = (options, input) => execFileSync('kcat', ['-b', KAFKA, '-q', ...options], { input }).toString();
+const write = (lines, ...options) => kcat(['-P', '-t', 'orders', '-p', '1', '-K', '|', ...options], lines);
+const planted = () => page.locator('#planted, main img').count();
+
+/** Until the records shown are those of these keys. */
+const seeKeys = (...keys) => page.waitForFunction(
+  (wanted) => !document.querySelector('.status').textContent.includes('…')
+    && [...document.querySelectorAll('.records .key')].map((key) => key.textContent).join() === wanted,
+  keys.join(),
+);
+
+step('the cluster is shown with its node and disk', async () => {
+  await visit('');
+  await see('Healthy');
+  await see(/free of \d/, region('Nodes'));
+});
+
+step('a topic is created by keyboard, after a refusal in a sentence', async () => {
+  await page.keyboard.press('2');
+  await page.getByRole('button', { name: 'Create topic' }).waitFor();
+  await page.keyboard.press('Tab');
+  await page.keyboard.press('Enter');
+  await dialog.waitFor();
+  await page.keyboard.type('no good\n');
+  await see(/name/, dialog.getByRole('alert'));
+  await fill({ topic: 'orders', partitions: '2' });
+  await page.keyboard.press('Enter');
+  await see('This topic has no records.');
+  await see('in 2 partitions');
+});
+
+step('what the page and others produce arrives live', async () => {
+  await press('Live');
+  await see('following');
+  await press('Produce');
+  await fill({ key: 'order-1', value: ORDER, headers: 'source=web', partition: '0' });
+  await submit('Produce');
+  await seeKeys('order-1');
+  assert.equal(kcat(['-C', '-t', 'orders', '-p', '0', '-c', '1', '-f', '%k %h %s']), `order-1 source=web ${ORDER}`);
+  write(Buffer.from('order-2|\xff\x00\x01\n', 'latin1'));
+  write(`${MARKUP}|{"${MARKUP}":"${MARKUP}"}\n`, '-H', `${MARKUP}=${MARKUP}`);
+  await seeKeys(MARKUP, 'order-2', 'order-1');
+  await press('Live');
+});
+
+step('JSON is a tree with exact numbers, binary is bytes, and markup stays text', async () => {
+  for (const line of await records.locator('.record-line').all()) await line.click();
+  await see('id: 12345678901234567890', page.locator('.tree'));
+  await see('item: "crème"', page.locator('.tree'));
+  await see('000000 ff 00 01');
+  await see(`${MARKUP}: "${MARKUP}"`, page.locator('.tree'));
+  assert.equal(await planted(), 0);
+});
+
+step('records are found by text, key, header and time', async () => {
+  await press('Filters');
+  for (const [filter, ...keys] of [
+    [{ text: 'crème' }, 'order-1'],
+    [{ key: 'order-*' }, 'order-2', 'order-1'],
+    [{ key: 'order-2' }, 'order-2'],
+    [{ header: 'source=web' }, 'order-1'],
+    [{ until: '2001-01-01T00:00' }],
+  ]) {
+    await fill({ text: '', key: '', header: '', ...filter });
+    await press('Search');
+    await seeKeys(...keys);
+  }
+});
+
+step('a search that is live finds the one match in a flood', async () => {
+  await visit('topics/orders/messages?text=needle');
+  await press('Live');
+  await see('following');
+  write(`rare|needle\n${'common|hay\n'.repeat(996)}`);
+  await seeKeys('rare');
+});
+
+step('a rebalance is watched: who, why, what moved, how long', async (t) => {
+  const offsets = [{ topic: 'orders', partition: 0, offset: 1 }, { topic: 'orders', partition: 1, offset: 999 }];
+  assert.ok((await post('Groups/SetOffsets', JSON.stringify({ name: GROUP, offsets }))).ok);
+  await page.keyboard.press('Control+k');
+  await dialog.getByRole('searchbox').fill('billing');
+  await see(GROUP, dialog);
+  await page.keyboard.press('Enter');
+  await see('Nobody reads in this group now.');
+  for (const name of ['anna', 'bert']) {
+    const options = ['-b', KAFKA, '-X', `client.id=${name}`, '-X', 'heartbeat.interval.ms=200', '-G', GROUP, 'orders'];
+    const member = spawn('kcat', options, { stdio: 'ignore' });
+    t.after(() => member.kill());
+    await see(new RegExp(`orders-\\d from .* to ${name}`), region('Rebalances'));
+  }
+  await see(/bert.* join/, region('Rebalances'));
+  await see(/took \d/, region('Rebalances'));
+  await see('bert', region('Members'));
+  assert.equal(await planted(), 0);
+  await press('Reset offsets');
+  await see('The group has 2 members.');
+  assert.ok(await dialog.getByRole('button', { name: 'Apply' }).isDisabled());
+});
+
+step('offsets are reset as the preview has said', async () => {
+  await see('1,000 records read again');
+  await dialog.getByLabel('Move to').selectOption('time');
+  await fill({ time: '2001-01-01T00:00' });
+  await see('1,000 records read again');
+  await fill({ time: '2101-01-01T00:00' });
+  await see(/^0 records read again/);
+  await dialog.getByLabel('Move to').selectOption('shift');
+  await fill({ shift: '-10' });
+  await dialog.locator('[name=topic]').selectOption({ value: 'orders' });
+  await see('11 records read again');
+  await submit('Apply');
+  const { offsets } = await (await post('Groups/Describe', JSON.stringify({ name: GROUP }))).json();
+  assert.deepEqual(offsets.map((one) => +one.offset), [0, 989]);
+  await visit('topics');
+  await see(`${GROUP} 11`);
+});
+
+step('settings and partitions are changed', async () => {
+  await visit('topics/orders/settings');
+  await press('retention.ms');
+  await fill({ value: '10800000' });
+  await submit('Save');
+  await see('3 h', page.getByRole('table'));
+  await visit('topics/orders/partitions');
+  await press('Add partitions');
+  await fill({ total: '3' });
+  await submit('Add');
+  await see('in 3 partitions');
+});
+
+step('no page is wider than a phone', async () => {
+  await page.setViewportSize({ width: 360, height: 740 });
+  const pages = { cluster: 'free of', topics: GROUP, 'topics/orders': 'hay', groups: GROUP, story: 'topic created' };
+  for (const [path, text] of Object.entries({ ...pages, [`groups/${encodeURIComponent(GROUP)}`]: 'longest pause' })) {
+    await visit(path);
+    await see(text);
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360, path);
+    assert.equal(await planted(), 0, path);
+  }
+});
+
+step('the page of another site deletes no topic, and the console does', async (t) => {
+  const site = createServer((request, response) => response.end('another site')).listen(0, '127.0.0.1');
+  t.after(() => site.close());
+  await once(site, 'listening');
+  const other = await context.newPage();
+  await other.goto(`http://127.0.0.1:${site.address().port}`);
+  await other.evaluate((address) => Promise.allSettled(['cors', 'no-cors'].map((mode) =>
+    fetch(address, { mode, method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"name":"orders"}' }))),
+  `${CONSOLE}/console/api/Topics/Delete`);
+  await other.close();
+
+  await visit('topics/orders');
+  await see('hay');
+  await press('Delete');
+  await fill({ confirmation: 'orders' });
+  await submit('Delete');
+  assert.equal((await post('Topics/Describe', '{"name":"orders"}')).status, 404);
+});
+
+step('wrong requests get a code and a sentence', async () => {
+  for (const body of ['{', '[]', '{"nome":1}', '{"partitions":"many"}', '{"name":{}}', '{"config":{"a":null}}']) {
+    const answer = await post('Topics/Create', body);
+    assert.ok([400, 422].includes(answer.status), `${body}: ${answer.status}`);
+    assert.match((await answer.json()).message, /\w+ \w+/);
+  }
+  assert.match(await (await post('Monitor/MeasureNodes', '{"samples":"1e9999"}')).text(), /whole number, in digits/);
+  for (const file of ['core/none.js', 'core/..%2F..%2F..%2Freference.conf']) {
+    assert.equal((await fetch(`${CONSOLE}/console/${file}`)).status, 404);
+  }
+});

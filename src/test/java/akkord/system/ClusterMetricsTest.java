@@ -1,0 +1,102 @@
+package akkord.system;
+
+import akkord.protocol.grpc.v1.NewGroupOffset;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.Methods;
+import akkord.sharding.client.ServerAddress;
+import akkord.system.kafka.Debian;
+import akkord.system.kafka.Ran;
+import akkord.system.monitor.Scrape;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What dashboards add up over the nodes, before and after one of them is lost. */
+@Tag("faults")
+class ClusterMetricsTest {
+
+    @Test
+    void theSumsOverAllNodesHaveEverythingOnce(@TempDir Path folder) throws Exception {
+        try (RunningCluster cluster = RunningCluster.start(folder, 3)) {
+            RunningNode first = cluster.controllerAt(cluster.node(1));
+            first.run("topic", "create", "spread", "--partitions", "3", "--replication-factor", "3")
+                    .succeeded();
+            try (AkkordClient client = new AkkordClient(ServerAddress.parse(first.server()), Duration.ofMinutes(1))) {
+                for (int partition = 0; partition < 3; partition++) writeFiveAndCommitOne(client, partition);
+            }
+            List<RunningNode> all = cluster.others();
+            awaitSum(all, "kafka_consumergroup_lag{", sum -> sum == 12);
+            awaitSum(all, "kafka_server_brokertopicmetrics_messagesin_total ", sum -> sum == 15);
+            awaitSum(all, "kafka_server_brokertopicmetrics_replicationbytesin_total ", sum -> sum > 0);
+            awaitSum(all, "kafka_network_requestmetrics_totaltimems_count{request=\"FetchFollower\"", sum -> sum > 0);
+            awaitSum(all, "kafka_controller_kafkacontroller_globalpartitioncount ", sum -> sum == 3);
+            awaitSum(all, "kafka_server_replicamanager_underreplicatedpartitions ", sum -> sum == 0);
+            awaitTopics(first, "\"offsets\":\"15\"", "\"silentNodes\":[]");
+
+            RunningNode lost = cluster.others(first).get(0).kill9();
+
+            List<RunningNode> left = cluster.others(lost);
+            awaitSum(left, "kafka_server_replicamanager_underreplicatedpartitions ", sum -> sum == 3);
+            awaitSum(left, "kafka_server_replicamanager_isrshrinks_total ", sum -> sum >= 3);
+            awaitSum(left, "akkord_partition_without_leader_ms_sum ", sum -> sum > 0);
+            awaitSum(left, "kafka_controller_kafkacontroller_activecontrollercount ", sum -> sum == 1);
+            awaitSum(left, "kafka_consumergroup_lag{", sum -> sum == 12);
+            awaitTopics(first, "\"offsets\":\"15\"", "\"silentNodes\":[" + lost.nodeId() + "]");
+        }
+    }
+
+    private static void writeFiveAndCommitOne(AkkordClient client, int partition) throws InterruptedException {
+        client.call(
+                Methods.PRODUCE,
+                ProduceRequest.newBuilder()
+                        .setTopic("spread")
+                        .setPartition(partition)
+                        .addAllRecords(Collections.nCopies(5, NewRecord.getDefaultInstance()))
+                        .build());
+        client.call(
+                Methods.SET_GROUP_OFFSETS,
+                SetGroupOffsetsRequest.newBuilder()
+                        .setName("readers")
+                        .addOffsets(NewGroupOffset.newBuilder()
+                                .setTopic("spread")
+                                .setPartition(partition)
+                                .setOffset(1))
+                        .build());
+    }
+
+    private static void awaitSum(List<RunningNode> nodes, String series, Predicate<Double> expected) {
+        RunningCluster.await(
+                "the sum of " + series + " is as expected",
+                () -> expected.test(new Scrape(nodes.stream()
+                                .map(node -> Scrape.of(node).text())
+                                .collect(Collectors.joining()))
+                        .sum(series)),
+                nodes.toArray(RunningNode[]::new));
+    }
+
+    private static void awaitTopics(RunningNode at, String... parts) {
+        Debian.needs("curl", "/usr/bin/curl");
+        ProcessBuilder curl = new ProcessBuilder(
+                "curl",
+                "-s",
+                "-H",
+                "Content-Type: application/json",
+                "-d",
+                "{}",
+                "http://" + at.server() + "/console/api/Monitor/MeasureTopics");
+        RunningCluster.await(
+                "the console is told " + List.of(parts),
+                () -> Stream.of(parts).allMatch(Ran.of(curl).out()::contains),
+                at);
+    }
+}

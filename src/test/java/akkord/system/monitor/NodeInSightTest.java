@@ -1,0 +1,195 @@
+package akkord.system.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.system.Akkord;
+import akkord.system.Eventually;
+import akkord.system.RunningNode;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.tools.attach.VirtualMachine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** One node as Prometheus, a client of JMX and a browser see it. A group has read four of ten records, which are an hour old. */
+@Execution(ExecutionMode.CONCURRENT)
+class NodeInSightTest {
+
+    private static final Duration AT_MOST = Duration.ofMinutes(2);
+    private static final String GROUP = "a \"late\", back\\slashed\ngrüppe";
+    private static final String TRAFFIC = "kafka_server_brokertopicmetrics_";
+
+    @TempDir
+    static Path folder;
+
+    private static RunningNode node;
+    private static Prometheus prometheus;
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = RunningNode.start(
+                folder.resolve("node"),
+                "-Dakkord.metrics.sample-interval=1s",
+                "-Dbroker.group.initial.rebalance.delay.ms=0");
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                node.kafkaServer(),
+                "group.id",
+                GROUP,
+                "auto.offset.reset",
+                "earliest",
+                "enable.auto.commit",
+                false);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            long anHourAgo = System.currentTimeMillis() - 3_600_000;
+            for (int i = 0; i < 10; i++)
+                producer.send(new ProducerRecord<>("counted", 0, anHourAgo, "key", "value " + i));
+            producer.flush();
+            consumer.subscribe(List.of("counted"));
+            AtomicInteger read = new AtomicInteger();
+            Eventually.holds(
+                    "all is read",
+                    AT_MOST,
+                    () -> read.addAndGet(consumer.poll(Duration.ofMillis(100)).count()) == 10);
+            consumer.commitSync(Map.of(new TopicPartition("counted", 0), new OffsetAndMetadata(4)));
+        }
+        prometheus = new Prometheus(folder, node);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (prometheus != null) prometheus.close();
+        if (node != null) node.close();
+    }
+
+    @Test
+    void peopleWorkWithTheConsole() {
+        Browser.runs("console.test.js", node, Map.of());
+    }
+
+    @Test
+    void theTrafficOfKafkasClientsIsCountedOnce() {
+        Scrape now = Scrape.of(node);
+        double stored = now.sum("kafka_log_log_size{topic=\"counted\"");
+        assertThat(stored).isGreaterThan(100);
+        assertThat(now.sum(TRAFFIC + "messagesin_total{topic=\"counted\"")).isEqualTo(10);
+        assertThat(now.sum(TRAFFIC + "bytesin_total{topic=\"counted\"")).isEqualTo(stored);
+        assertThat(now.sum(TRAFFIC + "bytesout_total{topic=\"counted\"")).isEqualTo(stored);
+        assertThat(now.sum("kafka_network_requestmetrics_totaltimems_count{request=\"FetchConsumer\""))
+                .isPositive();
+    }
+
+    @Test
+    void theTrafficOfGrpcIsCountedAndGoesWithItsTopic() {
+        node.run("one\ntwo\n".getBytes(UTF_8), "produce", "passing").succeeded();
+        node.run("consume", "passing", "--from-beginning").succeeded();
+        Scrape now = Scrape.of(node);
+        assertThat(now.sum(TRAFFIC + "messagesin_total{topic=\"passing\"")).isEqualTo(2);
+        assertThat(now.sum(TRAFFIC + "bytesout_total{topic=\"passing\"")).isPositive();
+
+        node.run("topic", "delete", "passing").succeeded();
+        Eventually.holds("its series go", AT_MOST, () -> !Scrape.of(node).text().contains("\"passing\""));
+    }
+
+    @Test
+    void prometheusKnowsTheLagInRecordsAndSeconds() throws IOException {
+        String lag =
+                "kafka_consumergroup_lag{topic='counted'} == 6 and 3600 <= akkord_consumergroup_lag_seconds < 7200";
+        String ever = "last_over_time((" + lag + ")[5m:1s])";
+        Eventually.holds(lag, AT_MOST, () -> !prometheus.query(ever).isEmpty());
+        assertThat(prometheus.query(ever).get(0).at("/metric/consumergroup").asText())
+                .isEqualTo(GROUP);
+    }
+
+    @Test
+    void everyQueryOfTheDashboardHasData() throws IOException {
+        JsonNode dashboard = new ObjectMapper()
+                .readTree(Akkord.home().resolve("docs/grafana/akkord.json").toFile());
+        List<String> queries = dashboard.findValuesAsText("expr");
+        assertThat(queries).hasSizeGreaterThan(25);
+        for (String query : queries) {
+            String filledIn = query.replace("$job", "akkord").replace("$__rate_interval", "1m");
+            Eventually.holds(query + " has data", AT_MOST, () -> !prometheus
+                    .query(filledIn)
+                    .isEmpty());
+        }
+    }
+
+    @Test
+    @SuppressWarnings("BanJNDI") // the address is that of the test's own node
+    void aClientOfJmxFindsKafkasBeans() throws Exception {
+        VirtualMachine process = VirtualMachine.attach(Long.toString(node.pid()));
+        String address = process.startLocalManagementAgent();
+        process.detach();
+        try (var connector = JMXConnectorFactory.connect(new JMXServiceURL(address))) {
+            MBeanServerConnection jmx = connector.getMBeanServerConnection();
+            String messages = "kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec,topic=counted";
+            assertThat(read(jmx, messages, "Count")).isEqualTo(10);
+            assertThat(read(jmx, messages, "MeanRate")).isPositive();
+            assertThat(read(jmx, "kafka.controller:type=KafkaController,name=ActiveControllerCount", "Value"))
+                    .isEqualTo(1);
+            assertThat(read(jmx, "kafka.log:type=Log,name=LogEndOffset,topic=counted,partition=0", "Value"))
+                    .isEqualTo(10);
+            assertThat(read(jmx, "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=Produce", "Mean"))
+                    .isPositive();
+            assertThat(read(
+                            jmx,
+                            "kafka.server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent",
+                            "OneMinuteRate"))
+                    .isBetween(0.01, 1.01);
+            assertThat(read(
+                            jmx,
+                            "akkord:type=Consumergroup,name=Lag,topic=counted,partition=0,consumergroup="
+                                    + ObjectName.quote(GROUP),
+                            "Value"))
+                    .isEqualTo(6);
+        }
+    }
+
+    @Test
+    void theManualNamesEveryMetric() throws IOException {
+        String manual =
+                Files.readString(Akkord.home().resolve("docs/metrics.md")).toLowerCase(Locale.ROOT);
+        List<String> names = Pattern.compile("# TYPE (\\w+?)(_count|_sum)? ")
+                .matcher(Scrape.of(node).text())
+                .results()
+                .map(type -> type.group(1).replaceAll("^kafka_(?!consumergroup)[a-z]+_[a-z]+_([a-z]+).*", "$1"))
+                .toList();
+        assertThat(names)
+                .hasSizeGreaterThan(50)
+                .filteredOn(name -> !manual.contains("`" + name))
+                .isEmpty();
+    }
+
+    private static double read(MBeanServerConnection jmx, String bean, String attribute) throws Exception {
+        ObjectName name = new ObjectName(bean);
+        Eventually.holds("there is " + bean, AT_MOST, () -> jmx.isRegistered(name));
+        return ((Number) jmx.getAttribute(name, attribute)).doubleValue();
+    }
+}
