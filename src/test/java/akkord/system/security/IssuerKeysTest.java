@@ -1,0 +1,83 @@
+package akkord.system.security;
+
+import akkord.protocol.security.authentication.AuthenticationException;
+import akkord.protocol.security.authentication.Authenticator;
+import akkord.protocol.config.BrokerSettings;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import akkord.protocol.security.listener.NodeSecurity;
+import java.util.Optional;
+import java.nio.file.Path;
+import akkord.protocol.security.SecurityImage;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import akkord.protocol.security.tls.TlsContexts;
+import akkord.protocol.security.tls.TlsSettings;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+
+/** The keys for bearer tokens come from a server, by HTTPS. */
+@Execution(ExecutionMode.CONCURRENT)
+class IssuerKeysTest {
+
+    @TempDir
+    Path folder;
+
+    private volatile TokenIssuer issuer;
+
+    @Test
+    void aNewKeyIsFetchedFromATrustedServerAndOutlastsIt() throws Exception {
+        Authority authority = new Authority(folder.resolve("own"));
+        Authority foreign = new Authority(folder.resolve("foreign"));
+        issuer = new TokenIssuer();
+        HttpsServer server = serve(authority.issue("issuer"));
+        Authenticator checks = trusting(authority, server);
+        try {
+            assertThat(user(checks, "first")).isEqualTo("first");
+            assertThatThrownBy(() -> user(trusting(foreign, server), "first")).hasCauseInstanceOf(AuthenticationException.class);
+            issuer = new TokenIssuer();
+            assertThat(user(checks, "second")).isEqualTo("second");
+        } finally {
+            server.stop(0);
+        }
+        assertThat(user(checks, "third")).isEqualTo("third");
+    }
+
+    private String user(Authenticator checks, String name) throws Exception {
+        return checks.bearer(issuer.token(name)).toCompletableFuture().get().user();
+    }
+
+    private HttpsServer serve(Authority.Issued certificate) throws IOException {
+        TlsContexts tls = TlsContexts.of(TlsSettings.of(Map.of("ssl.keystore.location", certificate.store().toString())::get));
+        HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(tls.current().context()));
+        server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(issuer.keys().getBytes(UTF_8));
+            exchange.close();
+        });
+        server.start();
+        return server;
+    }
+
+    private static Authenticator trusting(Authority authority, HttpsServer server) {
+        BrokerSettings settings = BrokerSettings.of(Map.of(
+                "security.inter.broker.protocol", "SASL_PLAINTEXT",
+                "ssl.truststore.location", authority.certificate().toString(),
+                "sasl.enabled.mechanisms", "OAUTHBEARER",
+                "sasl.oauthbearer.expected.audience", TokenIssuer.AUDIENCE,
+                "sasl.oauthbearer.jwks.endpoint.url", "https://127.0.0.1:" + server.getAddress().getPort() + "/",
+                "sasl.oauthbearer.jwks.endpoint.refresh.ms", "1",
+                "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", "0"));
+        Config patient = ConfigFactory.parseString("akkord.authentication.jwks-timeout = 60 s").withFallback(ConfigFactory.defaultReference());
+        return NodeSecurity.of(settings, patient, Optional.empty(), () -> SecurityImage.EMPTY).interBroker().authenticator();
+    }
+}
