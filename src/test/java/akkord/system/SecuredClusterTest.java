@@ -1,8 +1,11 @@
 package akkord.system;
 
+import java.io.IOException;
+import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.security.SecuredSettings;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -54,7 +57,7 @@ class SecuredClusterTest {
                 "ssl.client.auth=required",
                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users=User:admin;User:CN=writer,O=Tests");
-        try (RunningCluster cluster = RunningCluster.start(folder, 3, file);
+        try (RunningCluster cluster = RunningCluster.at(inside(), folder, 3, file);
                 Admin admin = Admin.create(secured.admin(cluster.node(2).kafkaServer()))) {
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3)))
                     .all()
@@ -102,7 +105,12 @@ class SecuredClusterTest {
         }
     }
 
-    private void write(Map<String, Object> client) {
+    /** Nodes speak IPv6 among themselves, where this machine has it. */
+private static String inside() throws IOException {
+return NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) == null ? "127.0.0.1" : "::1";
+}
+
+private void write(Map<String, Object> client) {
         try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
             for (int number = 0; writing.get() && number < RECORDS_MAX; number = acknowledged.incrementAndGet())
                 producer.send(new ProducerRecord<>(TOPIC, number % PARTITIONS, Integer.toString(number), PADDING))

@@ -69,7 +69,7 @@ final class Doorkeeper {
     /** The controller runs beside it. */
     private static String journalLeader(MetadataImage image, Cluster cluster) {
         NodeImage leader = image.nodes().get(image.controllerNode());
-        String address = leader == null ? "" : leader.host() + ":" + leader.clusterPort();
+        String address = leader == null ? "" : new HostPort(leader.host(), leader.clusterPort()).toString();
         return address.equals(hostPort(cluster.selfMember().address())) ? "" : address;
     }
 

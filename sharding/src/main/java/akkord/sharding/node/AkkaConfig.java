@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.sharding.settings.HostPort;
 import akkord.sharding.allocation.NodeRole;
 import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.settings.NodeSettings;
@@ -31,7 +32,7 @@ final class AkkaConfig {
         List<String> roles = new ArrayList<>(settings.roles());
         roles.add(NodeRole.of(settings.nodeId()));
         Map<String, Object> own = new HashMap<>(phases(settings, effective));
-        own.put("akka.remote.artery.canonical.hostname", settings.advertisedHost());
+        own.put("akka.remote.artery.canonical.hostname", HostPort.bracketed(settings.advertisedHost()));
         own.put("akka.remote.artery.canonical.port", addresses.clusterPort());
         own.put("akka.remote.artery.bind.hostname", settings.host());
         own.put("akka.remote.artery.bind.port", addresses.clusterPort());

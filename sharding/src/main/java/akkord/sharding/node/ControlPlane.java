@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.sharding.settings.HostPort;
 import akka.Done;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -173,7 +174,7 @@ final class ControlPlane {
     private boolean isMember(NodeImage node) {
         for (Member member : cluster.state().getMembers()) {
             Address address = member.address();
-            boolean isThere = address.getHost().equals(Optional.of(node.host()))
+            boolean isThere = address.getHost().equals(Optional.of(HostPort.bracketed(node.host())))
                     && address.getPort().equals(Optional.of(node.clusterPort()));
             if (isThere && !member.status().equals(MemberStatus.down())) return true;
         }

@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.sharding.settings.HostPort;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akkord.persistence.journal.ReplicatedJournal;
@@ -44,7 +45,7 @@ public final class Node {
 
     /** The one line that says that the node serves, and where. */
     public String readyLine(Duration sinceStart) {
-        String host = settings.advertisedHost();
+        String host = HostPort.bracketed(settings.advertisedHost());
         return "akkord: node " + settings.nodeId() + " ready, grpc " + host + ":" + addresses.grpcPort() + ", kafka "
                 + host + ":" + addresses.kafkaPort() + ", cluster " + host + ":" + addresses.clusterPort() + ", data "
                 + folders.path() + ", started in "
