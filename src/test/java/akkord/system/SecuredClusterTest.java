@@ -95,10 +95,8 @@ class SecuredClusterTest {
 
             RunningNode stranger = cluster.add(file, "-Dakkord.cluster.secret=" + "another".repeat(5))
                     .begin("--join", cluster.node(2).clusterAddress());
-            RunningCluster.await(
-                    "the refusal",
-                    () -> stranger.timesLogged("does not have this node's akkord.cluster.secret") > 0,
-                    stranger);
+            Eventually.holds("the refusal", PATIENCE,
+                    () -> stranger.timesLogged("does not have this node's akkord.cluster.secret") > 0);
             assertThat(admin.describeCluster().nodes().get())
                     .extracting(Node::id)
                     .doesNotContain(4);
