@@ -65,13 +65,14 @@ final class RunningCluster implements AutoCloseable {
     }
 
     /** All at that address of this machine. */
-static RunningCluster at(String host, Path folder, int count, String... options) {
-RunningCluster cluster = new RunningCluster(folder);
-for (int number = 1; number <= count; number++) cluster.nodes.add(RunningNode.at(host, number, folder.resolve("node-" + number), options));
-return cluster.startAll();
-}
+    static RunningCluster at(String host, Path folder, int count, String... options) {
+        RunningCluster cluster = new RunningCluster(folder);
+        for (int number = 1; number <= count; number++)
+            cluster.nodes.add(RunningNode.at(host, number, folder.resolve("node-" + number), options));
+        return cluster.startAll();
+    }
 
-/** Each node on a rack of its own. */
+    /** Each node on a rack of its own. */
     static RunningCluster onRacks(Path folder, int count, String... options) {
         RunningCluster cluster = new RunningCluster(folder);
         for (int number = 1; number <= count; number++) {

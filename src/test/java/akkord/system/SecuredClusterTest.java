@@ -1,10 +1,10 @@
 package akkord.system;
 
-import java.io.IOException;
-import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.security.SecuredSettings;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +95,9 @@ class SecuredClusterTest {
 
             RunningNode stranger = cluster.add(file, "-Dakkord.cluster.secret=" + "another".repeat(5))
                     .begin("--join", cluster.node(2).clusterAddress());
-            Eventually.holds("the refusal", PATIENCE,
+            Eventually.holds(
+                    "the refusal",
+                    PATIENCE,
                     () -> stranger.timesLogged("does not have this node's akkord.cluster.secret") > 0);
             assertThat(admin.describeCluster().nodes().get())
                     .extracting(Node::id)
@@ -104,11 +106,11 @@ class SecuredClusterTest {
     }
 
     /** Nodes speak IPv6 among themselves, where this machine has it. */
-private static String inside() throws IOException {
-return NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) == null ? "127.0.0.1" : "::1";
-}
+    private static String inside() throws IOException {
+        return NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) == null ? "127.0.0.1" : "::1";
+    }
 
-private void write(Map<String, Object> client) {
+    private void write(Map<String, Object> client) {
         try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
             for (int number = 0; writing.get() && number < RECORDS_MAX; number = acknowledged.incrementAndGet())
                 producer.send(new ProducerRecord<>(TOPIC, number % PARTITIONS, Integer.toString(number), PADDING))

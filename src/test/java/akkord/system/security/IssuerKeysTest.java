@@ -1,28 +1,29 @@
 package akkord.system.security;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.security.authentication.Authenticator;
-import akkord.protocol.config.BrokerSettings;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.Map;
 import akkord.protocol.security.listener.NodeSecurity;
-import java.util.Optional;
-import java.nio.file.Path;
-import akkord.protocol.security.SecurityImage;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import akkord.protocol.security.tls.TlsContexts;
 import akkord.protocol.security.tls.TlsSettings;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The keys for bearer tokens come from a server, by HTTPS. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -42,7 +43,8 @@ class IssuerKeysTest {
         Authenticator checks = trusting(authority, server);
         try {
             assertThat(user(checks, "first")).isEqualTo("first");
-            assertThatThrownBy(() -> user(trusting(foreign, server), "first")).hasCauseInstanceOf(AuthenticationException.class);
+            assertThatThrownBy(() -> user(trusting(foreign, server), "first"))
+                    .hasCauseInstanceOf(AuthenticationException.class);
             issuer = new TokenIssuer();
             assertThat(user(checks, "second")).isEqualTo("second");
         } finally {
@@ -56,7 +58,8 @@ class IssuerKeysTest {
     }
 
     private HttpsServer serve(Authority.Issued certificate) throws IOException {
-        TlsContexts tls = TlsContexts.of(TlsSettings.of(Map.of("ssl.keystore.location", certificate.store().toString())::get));
+        TlsContexts tls = TlsContexts.of(TlsSettings.of(
+                Map.of("ssl.keystore.location", certificate.store().toString())::get));
         HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls.current().context()));
         server.createContext("/", exchange -> {
@@ -74,10 +77,14 @@ class IssuerKeysTest {
                 "ssl.truststore.location", authority.certificate().toString(),
                 "sasl.enabled.mechanisms", "OAUTHBEARER",
                 "sasl.oauthbearer.expected.audience", TokenIssuer.AUDIENCE,
-                "sasl.oauthbearer.jwks.endpoint.url", "https://127.0.0.1:" + server.getAddress().getPort() + "/",
+                "sasl.oauthbearer.jwks.endpoint.url",
+                        "https://127.0.0.1:" + server.getAddress().getPort() + "/",
                 "sasl.oauthbearer.jwks.endpoint.refresh.ms", "1",
                 "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", "0"));
-        Config patient = ConfigFactory.parseString("akkord.authentication.jwks-timeout = 60 s").withFallback(ConfigFactory.defaultReference());
-        return NodeSecurity.of(settings, patient, Optional.empty(), () -> SecurityImage.EMPTY).interBroker().authenticator();
+        Config patient = ConfigFactory.parseString("akkord.authentication.jwks-timeout = 60 s")
+                .withFallback(ConfigFactory.defaultReference());
+        return NodeSecurity.of(settings, patient, Optional.empty(), () -> SecurityImage.EMPTY)
+                .interBroker()
+                .authenticator();
     }
 }

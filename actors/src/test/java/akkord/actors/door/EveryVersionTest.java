@@ -49,6 +49,8 @@ class EveryVersionTest {
             Map.entry(ApiKeys.UNREGISTER_BROKER, Set.of(Errors.BROKER_ID_NOT_REGISTERED)),
             Map.entry(ApiKeys.JOIN_GROUP, Set.of(Errors.NONE, Errors.MEMBER_ID_REQUIRED)),
             Map.entry(ApiKeys.DESCRIBE_ACLS, Set.of(Errors.SECURITY_DISABLED)),
+            Map.entry(ApiKeys.SASL_HANDSHAKE, Set.of(Errors.ILLEGAL_SASL_STATE)),
+            Map.entry(ApiKeys.SASL_AUTHENTICATE, Set.of(Errors.ILLEGAL_SASL_STATE)),
             Map.entry(ApiKeys.SYNC_GROUP, Set.of(Errors.UNKNOWN_MEMBER_ID)),
             Map.entry(ApiKeys.HEARTBEAT, Set.of(Errors.UNKNOWN_MEMBER_ID)),
             Map.entry(ApiKeys.LEAVE_GROUP, Set.of(Errors.NONE, Errors.UNKNOWN_MEMBER_ID)),

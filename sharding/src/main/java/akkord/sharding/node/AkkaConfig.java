@@ -1,8 +1,8 @@
 package akkord.sharding.node;
 
-import akkord.sharding.settings.HostPort;
 import akkord.sharding.allocation.NodeRole;
 import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.settings.HostPort;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

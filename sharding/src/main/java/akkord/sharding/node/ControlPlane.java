@@ -1,6 +1,5 @@
 package akkord.sharding.node;
 
-import akkord.sharding.settings.HostPort;
 import akka.Done;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -27,6 +26,7 @@ import akkord.sharding.controller.QuorumView;
 import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.metadata.MetadataFeed;
 import akkord.sharding.node.JournalPlane.JournalLeader;
+import akkord.sharding.settings.HostPort;
 import akkord.sharding.settings.NodeSettings;
 import java.time.Duration;
 import java.util.Optional;

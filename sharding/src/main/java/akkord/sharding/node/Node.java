@@ -1,11 +1,11 @@
 package akkord.sharding.node;
 
-import akkord.sharding.settings.HostPort;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.config.BrokerSettings;
 import akkord.sharding.data.DataFolders;
+import akkord.sharding.settings.HostPort;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
 import java.time.Clock;

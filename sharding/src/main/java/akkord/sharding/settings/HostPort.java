@@ -3,9 +3,13 @@ package akkord.sharding.settings;
 /** An address as people and Akka write it: one of IPv6 is in brackets. */
 public record HostPort(String host, int port) {
 
-public HostPort { host = bracketed(host); }
+    public HostPort {
+        host = bracketed(host);
+    }
 
-public static String bracketed(String host) { return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host; }
+    public static String bracketed(String host) {
+        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+    }
 
     /** @throws IllegalArgumentException unless {@code text} is {@code host:port} with a port of 1 to 65535 */
     public static HostPort parse(String text) {

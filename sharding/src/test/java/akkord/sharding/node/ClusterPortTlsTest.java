@@ -1,0 +1,70 @@
+package akkord.sharding.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorSelection;
+import akka.actor.ActorSystem;
+import akka.actor.BootstrapSetup;
+import akka.actor.Identify;
+import akka.actor.setup.ActorSystemSetup;
+import akka.pattern.Patterns;
+import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import akkord.protocol.security.authentication.ClusterSecret;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Akka's remoting by itself, keyed by a secret. */
+class ClusterPortTlsTest {
+
+    private final List<ActorSystem> systems = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        systems.forEach(ActorSystem::terminate);
+        systems.forEach(
+                system -> system.getWhenTerminated().toCompletableFuture().join());
+    }
+
+    @Test
+    void aNodeThatComesLateIsReachedWithoutWaitingForAkkasTimeout() {
+        int port = FreePort.check("127.0.0.1", 0, "", "");
+        ActorSelection late = start(0).actorSelection("akka://nodes@127.0.0.1:" + port + "/user");
+        assertThat(answers(late)).isFalse();
+
+        start(port);
+
+        assertThat(IntStream.range(0, 90).anyMatch(attempt -> answers(late))).isTrue();
+    }
+
+    private static boolean answers(ActorSelection actor) {
+        return Patterns.ask(actor, new Identify("who"), Duration.ofSeconds(1))
+                .handle((answer, failure) -> failure == null)
+                .toCompletableFuture()
+                .join();
+    }
+
+    private ActorSystem start(int port) {
+        Config config = ConfigFactory.parseString("""
+                akka.actor.provider = remote
+                akka.remote.artery {
+                  transport = tls-tcp
+                  canonical { hostname = 127.0.0.1, port = %d }
+                  bind.bind-timeout = 60 s
+                  advanced.handshake-timeout = 1 h
+                }
+                """.formatted(port));
+        ClusterPortTls engines = new ClusterPortTls(ClusterSecret.of("s".repeat(32), Clock.systemUTC()));
+        ActorSystem system = ActorSystem.create(
+                "nodes",
+                ActorSystemSetup.create(BootstrapSetup.create(config), SSLEngineProviderSetup.create(own -> engines)));
+        systems.add(system);
+        return system;
+    }
+}
