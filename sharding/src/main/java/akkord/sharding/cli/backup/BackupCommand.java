@@ -65,7 +65,7 @@ public final class BackupCommand implements Callable<Integer> {
     private BackupContents take(BackupFolder files) throws IOException, InterruptedException {
         try (AkkordClient node = connection.open();
                 BackupOutput output = new BackupOutput(Checks.err(spec))) {
-            return new Backup(files, output).take(node, address -> connection.open(address), topics);
+            return new Backup(files, output).take(node, connection::open, topics);
         }
     }
 }

@@ -26,6 +26,7 @@ import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.transaction.TransactionListing;
 import akkord.protocol.transaction.TransactionPhase;
@@ -43,7 +44,7 @@ public final class BackupsService implements Backups {
 
     /** Settings that hold secrets, or name files, addresses or nodes of this very cluster. */
     private static final Pattern NOT_COPIED =
-            Pattern.compile("listener|ssl\\.|sasl\\.|password|replication\\.throttled");
+            Pattern.compile("listener|ssl\\.|sasl\\.|password|replication\\.throttled|drained\\.nodes");
 
     private final BackupContext context;
     private final BackupHolds holds;
@@ -102,10 +103,8 @@ public final class BackupsService implements Backups {
     }
 
     private BackupTopic topic(TopicImage topic) {
-        // a partition that is being moved has more replicas for the time
         int replicas = topic.partitions().stream()
-                .mapToInt(partition -> partition.replicas().size()
-                        - partition.removingReplicas().size())
+                .mapToInt(PartitionImage::replicationFactor)
                 .min()
                 .orElse(1);
         BackupTopic.Builder described = BackupTopic.newBuilder()
