@@ -39,15 +39,35 @@ class HttpRightsTest {
     private static final String SECRET = "payroll";
 
     private static final String PASSWORD = "a password for tests";
-    private static final Set<String> FOR_ANYBODY = Set.of("GET /health/live", "GET /health/ready");
+    private static final Set<String> FOR_ANYBODY =
+            Set.of("GET /health/live", "GET /health/ready", "GET /", "GET /console/{folder}/{file}");
 
     /** They leave out what the user may not see. */
-    private static final Set<String> FOR_ANY_USER = Set.of("GET /openapi.json", "GET /brokers", "GET /topics");
+    private static final Set<String> FOR_ANY_USER = Set.of(
+            "GET /openapi.json",
+            "GET /brokers",
+            "GET /topics",
+            "GET /console/session",
+            "POST /console/api/Cluster/Describe",
+            "POST /console/api/Topics/List",
+            "POST /console/api/Groups/List",
+            "POST /console/api/Monitor/MeasureTopics",
+            "POST /console/api/Monitor/MeasureGroups");
 
     /** By path: a request must be good enough to get as far as the question of rights. */
     private static final Map<String, String> BODIES = Map.of(
-            "/topics/{topic}", "{'records':[{}]}",
-            "/topics/{topic}/partitions/{partition}", "{'records':[{}]}");
+            "/console/api/Fetch/Fetch",
+            "{'partitions':[{'topic':'payroll'}]}",
+            "/console/api/Query/Query",
+            "{'topics':[{'name':'payroll'}]}",
+            "/console/api/Topics/Delete",
+            "{'name':'payroll'}",
+            "/console/api/Producer/Produce",
+            "{'topic':'payroll','records':[{}]}",
+            "/topics/{topic}",
+            "{'records':[{}]}",
+            "/topics/{topic}/partitions/{partition}",
+            "{'records':[{}]}");
 
     private static RunningNode node;
     private static Admin kafka;
@@ -88,11 +108,12 @@ class HttpRightsTest {
     }
 
     @Test
-    void withoutCredentialsOnlyHealthIsTold() {
+    void withoutCredentialsOnlyHealthAndTheConsolesFilesAreServed() {
         assertThat(admin.description().operations()).hasSizeGreaterThan(25).allSatisfy(operation -> {
             Http.Answer answer = send(admin.withoutHeaders(), operation);
             assertThat(operation.json().has("security")).isEqualTo(FOR_ANYBODY.contains(operation.toString()));
-            if (FOR_ANYBODY.contains(operation.toString())) answer.succeeded();
+            if (FOR_ANYBODY.contains(operation.toString()))
+                assertThat(answer.status()).isEqualTo(200);
             else {
                 answer.refused(40101, "");
                 assertThat(answer.header("WWW-Authenticate")).startsWith("Basic");
@@ -155,7 +176,11 @@ class HttpRightsTest {
     }
 
     private static Http.Answer send(Http as, Description.Operation operation) {
-        String path = operation.path().replaceAll("\\{(partition|offset)}", "0").replaceAll("\\{\\w+}", SECRET);
+        String path = operation
+                .path()
+                .replace("{folder}/{file}", "core/api.js")
+                .replaceAll("\\{(partition|offset)}", "0")
+                .replaceAll("\\{\\w+}", SECRET);
         return as.send(
                 operation.method(),
                 path,
