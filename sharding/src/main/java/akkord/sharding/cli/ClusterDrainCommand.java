@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
             "  akkord cluster drain 3"
         })
 final class ClusterDrainCommand implements Callable<Integer> {
-    private static final long ASK_EVERY_MILLIS = 1_000;
 
     /** In a row; a change of controller costs one or two. */
     private static final int UNANSWERED_MAX = 10;
@@ -120,9 +119,10 @@ final class ClusterDrainCommand implements Callable<Integer> {
 
     private static BalancePlan next(AkkordClient client) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
-            Thread.sleep(ASK_EVERY_MILLIS);
             try {
-                return client.call(BalanceMethods.DESCRIBE, DescribeBalanceRequest.getDefaultInstance());
+                return client.call(
+                        BalanceMethods.DESCRIBE,
+                        DescribeBalanceRequest.newBuilder().setAwaitChange(true).build());
             } catch (ServerRefusedException refused) {
                 boolean passes =
                         refused.code() == Status.Code.UNAVAILABLE || refused.code() == Status.Code.DEADLINE_EXCEEDED;

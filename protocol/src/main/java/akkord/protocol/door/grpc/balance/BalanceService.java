@@ -41,6 +41,7 @@ import java.util.function.Function;
 /** Pausing and draining are settings of the cluster, kept by the controller; the plan is the balancer's. */
 public final class BalanceService implements Balance {
     private static final Duration SHOWN_WITHIN = Duration.ofSeconds(10);
+    private static final Duration CHANGE_WITHIN = Duration.ofSeconds(2);
 
     private final MetadataCache metadata;
     private final ControllerAccess controller;
@@ -60,7 +61,10 @@ public final class BalanceService implements Balance {
         MetadataImage image = upgradedImage();
         List<Integer> drained = in.getDrainedList().stream().distinct().toList();
         drained.forEach(node -> checkRegistered(node, image));
-        return plan(drained);
+        if (!in.getAwaitChange()) return plan(drained);
+        return metadata.await(next -> next.version() > image.version(), CHANGE_WITHIN)
+                .exceptionally(unchanged -> image)
+                .thenCompose(latest -> plan(drained));
     }
 
     @Override
