@@ -62,7 +62,8 @@ final class SecuredApplicationsTest {
         cluster = RunningCluster.start(
                 folder,
                 NODES,
-                "-Dbroker.listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT",
+                "-Dbroker.inter.broker.listener.name=MAIN",
+                "-Dbroker.listener.security.protocol.map=MAIN:SASL_PLAINTEXT",
                 "-Dbroker.sasl.enabled.mechanisms=SCRAM-SHA-512",
                 "-Dbroker.authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "-Dbroker.super.users=User:admin",

@@ -11,6 +11,7 @@ public final class LogLevels {
     private LogLevels() {}
 
     /** @param which {@code akkord.security.audit}; "none" leaves the level to the log's configuration */
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // it is SLF4J's lock that must be waited for
     static void audit(String which) {
         if (which.equals("none")) return;
         Level level =

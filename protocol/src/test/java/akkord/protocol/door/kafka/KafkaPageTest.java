@@ -81,7 +81,7 @@ class KafkaPageTest {
 
         @Override
         public MetadataCache metadata() {
-            throw new AssertionError();
+            return FaultyNode.as(MetadataCache.class, Map.of());
         }
 
         @Override
