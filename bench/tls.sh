@@ -10,7 +10,8 @@ tls_store() { # sets TLS_CLIENT
 }
 
 start_with_tls() { # akkord|kafka; sets NODE, AT and TLS_AT
-  local keys=("ssl.keystore.location=$WORK/tls.p12" ssl.keystore.password=benchmark ssl.keystore.type=PKCS12)
+  # Kafka tries a handshake with itself at its start, so it needs the trust store too.
+  local keys=("ssl.keystore.location=$WORK/tls.p12" ssl.keystore.password=benchmark ssl.keystore.type=PKCS12 "${TLS_CLIENT[@]:1}")
   TLS_AT="127.0.0.1:$(free_ports 1)"
   if [ "$1" = kafka ]; then
     format_kafka
