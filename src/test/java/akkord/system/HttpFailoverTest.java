@@ -16,8 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.ElectionType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP at each of three nodes, while one is killed and another stops. */
@@ -34,7 +37,7 @@ class HttpFailoverTest {
     private volatile boolean isEnough;
 
     @Test
-    void noRecordIsLostDoubledOrReordered(@TempDir Path folder) throws IOException {
+    void noRecordIsLostDoubledOrReordered(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws IOException {
         try (RunningCluster cluster = RunningCluster.start(
                 folder, 3, "-Dbroker.group.initial.rebalance.delay.ms=0", "-Dakkord.http.consumers.idle-timeout=10s")) {
             cluster.node(1)
@@ -43,8 +46,7 @@ class HttpFailoverTest {
             Http first = new Http(cluster.node(1).server());
             Http second = new Http(cluster.node(2).server());
             Http doomed = new Http(cluster.node(3).server());
-            assertThat(first.get("/topics/load/partitions").json())
-                    .anyMatch(partition -> partition.path("leader").asInt() == 3);
+            awaitInSyncAndLedByThird(cluster, first);
             var writers = IntStream.range(0, PARTITIONS)
                     .mapToObj(partition -> Http.beside(() -> write(first, partition)))
                     .toList();
@@ -58,6 +60,7 @@ class HttpFailoverTest {
                     Events broken = doomed.events("/topics/load/stream?from=beginning")) {
                 List<JsonNode> resumed = new ArrayList<>(broken.records(255));
                 awaitBatches(totals);
+                awaitInSyncAndLedByThird(cluster, first);
 
                 cluster.node(3).kill9();
 
@@ -104,6 +107,21 @@ class HttpFailoverTest {
                 read.addAll(consumer.poll(1 << 20));
         }
         return read;
+    }
+
+    /** On a busy machine it may have lost its partition for being slow to answer. */
+    private static void awaitInSyncAndLedByThird(RunningCluster cluster, Http http) {
+        try (Admin admin =
+                Admin.create(Map.of("bootstrap.servers", cluster.node(1).kafkaServer()))) {
+            Eventually.holds("all replicas are in sync, and node 3 leads", Http.PATIENCE, () -> {
+                String partitions = http.get("/topics/load/partitions").text();
+                if (partitions.contains("\"leader\":3") && !partitions.contains("\"in_sync\":false")) return true;
+                Http.await(admin.electLeaders(ElectionType.PREFERRED, null)
+                        .partitions()
+                        .toCompletionStage());
+                throw new IllegalStateException(partitions);
+            });
+        }
     }
 
     private void awaitBatches(CompletableFuture<?> writers) {
