@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,11 +53,9 @@ public final class HttpDoor {
     /** Does not fail. */
     public CompletionStage<HttpResponse> answer(HttpRequest request) {
         RequestBody body = new RequestBody(request, bodies);
-        requests.incrementAndGet();
         return completedFuture(request)
                 .thenCompose(same -> route(request, body))
                 .exceptionally(failure -> refusal(request, HttpError.of(failure)))
-                .whenComplete((response, impossible) -> requests.decrementAndGet())
                 .thenCompose(response -> body.close().thenApply(closed -> finished(request, response)));
     }
 
@@ -65,10 +64,22 @@ public final class HttpDoor {
         RouteTable.Match match = table.find(request);
         if (match.route().isOpen()) return handle(request, match, body, null);
         sites.check(request, match.route().isPage());
-        if (requests.get() > requestsMax)
+        return access.authenticate(request)
+                .thenCompose(services -> counted(() -> handle(request, match, body, services)));
+    }
+
+    /** Only after the login: strangers who wait for their refusal must not take the places of users. */
+    private CompletionStage<HttpResponse> counted(Supplier<CompletionStage<HttpResponse>> work) {
+        return completedFuture(requests.incrementAndGet())
+                .thenAccept(this::checkRoom)
+                .thenCompose(admitted -> work.get())
+                .whenComplete((response, failure) -> requests.decrementAndGet());
+    }
+
+    private void checkRoom(int atWork) {
+        if (atWork > requestsMax)
             throw new HttpError(
                     503, "this node is at work on " + requestsMax + " requests (akkord.http.requests-max); try again");
-        return access.authenticate(request).thenCompose(services -> handle(request, match, body, services));
     }
 
     private CompletionStage<HttpResponse> handle(
