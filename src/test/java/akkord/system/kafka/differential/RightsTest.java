@@ -335,6 +335,10 @@ class RightsTest {
                         .containsExactly(TOPIC_AUTHORIZATION_FAILED);
         assertThat(errors(client.ask(deadLetters("own", VISIBLE), ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1)))
                 .isEmpty();
+        String padded = HIDDEN + (char) 1;
+        client.allow(ALL, TOPIC, padded);
+        assertThat(errors(client.ask(deadLetters("own", padded), ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1)))
+                .containsExactly(TOPIC_AUTHORIZATION_FAILED);
     }
 
     /** May do everything with groups and transactions, and nothing else. */

@@ -113,7 +113,8 @@ final class SettingGuards {
         Refusal why = inspection.refusal(needed, resource);
         if (why != null) return why;
         for (String name : deadLetterTopics.filter(SettingGuards::isSet).toList()) {
-            Resource topic = Resource.topic(name.strip());
+            // as ConfigType reads it: strip() would keep control characters, and so check another name
+            Resource topic = Resource.topic(name.trim());
             if (!inspection.rights().authorize(WRITE, topic)) return Rights.refusal(WRITE, topic);
             if (inspection.image().topic(topic.name()).isEmpty()
                     && !inspection.rights().authorizeCreation(topic.name())) return Rights.refusal(CREATE, topic);
