@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.config.ListenerConfig;
 import akkord.protocol.security.ScramMechanism;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.HttpsJwksVerificationKeyResolver;
+import org.jose4j.lang.UnresolvableKeyException;
 
 /** Signed JSON web tokens (RFC 7519), checked by Kafka's settings {@code sasl.oauthbearer.*}. Any thread. */
 public final class BearerTokens {
@@ -119,6 +122,10 @@ public final class BearerTokens {
         } catch (MalformedClaimException malformed) {
             throw new AuthenticationException("the token is ill-formed");
         } catch (InvalidJwtException invalid) {
+            // clients give up for good when they are told that their token is wrong
+            if (invalid.getCause() instanceof UnresolvableKeyException noKey
+                    && noKey.getCause() instanceof IOException away)
+                throw new RejectedExecutionException("this node cannot get the keys for tokens: try again", away);
             throw new AuthenticationException(invalid.getErrorDetails().stream()
                     .flatMap(error -> Stream.ofNullable(SENTENCES.get(error.getErrorCode())))
                     .findFirst()
