@@ -139,11 +139,17 @@ class ThrottlingTest {
         FetchResponseData second = fetch("hungry");
         assertThat(second.responses()).isEmpty();
         assertThat(second.throttleTimeMs()).isPositive();
+        assertThat(fetch("hungry", 7).responses()).as("with a made-up session").isEmpty();
         assertThat(fetch("free").throttleTimeMs()).isZero();
     }
 
     private static FetchResponseData fetch(String clientId) throws IOException {
+        return fetch(clientId, 0);
+    }
+
+    private static FetchResponseData fetch(String clientId, int sessionId) throws IOException {
         FetchRequestData request = new FetchRequestData()
+                .setSessionId(sessionId)
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopic("read")
                         .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20)))));

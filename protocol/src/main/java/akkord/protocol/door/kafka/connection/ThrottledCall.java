@@ -68,7 +68,8 @@ final class ThrottledCall {
     /** A new connection must not be a way around the pause. A fetch within a session has waited, and has to move the session on. */
     private boolean admitFetch(FetchRequestData fetch) {
         fetch.setMaxBytes(Math.min(fetch.maxBytes(), quotas.fetchBytesMax(caller, clientId)));
-        if (fetch.sessionId() != 0 || use(QuotaKind.CONSUMER_BYTE_RATE, 0) == 0) return true;
+        boolean continuesOrCloses = fetch.sessionEpoch() > 0 || fetch.topics().isEmpty();
+        if (continuesOrCloses || use(QuotaKind.CONSUMER_BYTE_RATE, 0) == 0) return true;
         call.answer(new FetchResponseData());
         return false;
     }
