@@ -96,6 +96,14 @@ class BackupTest {
             }
             assertThat(new SampleData(restored, "").work(job -> AcknowledgeType.ACCEPT))
                     .containsExactly("job 6", "job 7", "job 8", "job 9");
+
+            restored.admin
+                    .deleteTopics(restored.admin.listTopics().names().get())
+                    .all()
+                    .get();
+            restored.create("bystander", 1, Map.of());
+            assertThat(other.run("restore", folder.toString()).succeeded().err())
+                    .contains("keeps its settings", "log.retention.ms");
         }
     }
 
@@ -171,6 +179,20 @@ class BackupTest {
                 .contains("fleeting was deleted");
         assertThat(node.run("backup", folder.toString(), "--verify").succeeded().out())
                 .contains("0 topics");
+    }
+
+    @Test
+    void offsetsOfTheGroupWithoutANameAreRestored() throws Exception {
+        writeLongLines("ancient");
+        TopicPartition partition = new TopicPartition("ancient", 0);
+        cluster.admin
+                .alterConsumerGroupOffsets("", Map.of(partition, new OffsetAndMetadata(2)))
+                .all()
+                .get();
+        node.run("backup", folder.toString(), "--topic=ancient").succeeded();
+        node.run("topic", "delete", "ancient").succeeded();
+        node.run("restore", folder.toString()).succeeded();
+        assertThat(cluster.committed("")).containsEntry(partition, new OffsetAndMetadata(2));
     }
 
     /** Each takes a read of its own. */

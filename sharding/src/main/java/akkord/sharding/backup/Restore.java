@@ -34,6 +34,8 @@ public final class Restore {
     private static final Map<String, String> WHILE_FILLED = Map.of(
             "cleanup.policy", "delete",
             "retention.ms", "-1",
+            "retention.bytes", "-1",
+            "akkord.topic.retention.bytes", "-1",
             "max.message.bytes", Integer.toString(Integer.MAX_VALUE),
             "max.decompressed.message.bytes", Integer.toString(Integer.MAX_VALUE),
             "message.timestamp.type", "CreateTime",
@@ -97,11 +99,7 @@ public final class Restore {
 
     /** After {@link #check}; once. */
     public void run(BackupListener listener) throws IOException, InterruptedException {
-        node.call(
-                BackupMethods.RESTORE_SETTINGS,
-                RestoreSettingsRequest.newBuilder()
-                        .putAllConfig(contents.getConfigMap())
-                        .build());
+        restoreSettings(listener);
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
@@ -121,6 +119,23 @@ public final class Restore {
                             + " and run it again.",
                     failed);
         }
+    }
+
+    /** Topics inherit the cluster's settings: a shorter retention would delete records of those that are there. */
+    private void restoreSettings(BackupListener listener) throws InterruptedException {
+        if (contents.getConfigCount() == 0) return;
+        if (node.call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance())
+                        .getTopicsCount()
+                > 0) {
+            listener.remark(
+                    "the cluster has topics, so it keeps its settings; the backup's are " + contents.getConfigMap());
+            return;
+        }
+        node.call(
+                BackupMethods.RESTORE_SETTINGS,
+                RestoreSettingsRequest.newBuilder()
+                        .putAllConfig(contents.getConfigMap())
+                        .build());
     }
 
     private static CreateTopicRequest.Builder creation(BackupTopic topic) {

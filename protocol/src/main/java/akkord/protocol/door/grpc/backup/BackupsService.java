@@ -42,9 +42,9 @@ public final class BackupsService implements Backups {
 
     private static final int ALL_NODES = -1;
 
-    /** Settings that hold secrets, or name files, addresses or nodes of this very cluster. */
-    private static final Pattern NOT_COPIED =
-            Pattern.compile("listener|ssl\\.|sasl\\.|password|replication\\.throttled|drained\\.nodes");
+    /** Settings that hold secrets, name files, addresses or nodes of this very cluster, or pause its balancer. */
+    private static final Pattern NOT_COPIED = Pattern.compile(
+            "listener|ssl\\.|sasl\\.|password|replication\\.throttled|drained\\.nodes|balance\\.paused");
 
     private final BackupContext context;
     private final BackupHolds holds;
@@ -136,7 +136,9 @@ public final class BackupsService implements Backups {
 
     @Override
     public CompletionStage<RestoreResponse> restoreGroup(BackupGroup in) {
-        return alter(ConfigChange.ofGroup(GroupName.checked(in.getName()), false, set(in.getConfigMap())))
+        // old clients keep offsets under the empty name
+        String name = in.getName().isEmpty() ? "" : GroupName.checked(in.getName());
+        return alter(ConfigChange.ofGroup(name, false, set(in.getConfigMap())))
                 .thenCompose(altered -> groups.restore(in).thenApply(restored -> altered));
     }
 
