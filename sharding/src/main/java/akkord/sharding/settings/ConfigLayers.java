@@ -47,17 +47,17 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
         Config fromFile = file == null ? ConfigFactory.empty() : parse(file, remarks);
         try {
             Config everything = properties.withFallback(fromFile).withFallback(defaults);
+            Config flags = placed(properties, ConfigFactory.empty(), reference, remarks);
             Config given = InterBrokerAddress.merged(
-                    placed(properties, reference, remarks),
-                    placed(fromFile.resolveWith(everything), reference, remarks));
+                    flags, placed(fromFile.resolveWith(everything), flags, reference, remarks));
             return new ConfigLayers(given, given.withFallback(defaults).resolve(), reference, List.copyOf(remarks));
         } catch (ConfigException e) {
             throw new SettingsException("cannot use the configuration: " + sentence(e), e);
         }
     }
 
-    private static Config placed(Config layer, Config reference, List<String> remarks) {
-        return Units.asMeant(KafkaNames.placed(BrokerBlock.flat(layer), reference, remarks::add), reference);
+    private static Config placed(Config layer, Config stronger, Config reference, List<String> remarks) {
+        return Units.asMeant(KafkaNames.placed(BrokerBlock.flat(layer), stronger, reference, remarks::add), reference);
     }
 
     private static Config parse(Path file, List<String> remarks) {

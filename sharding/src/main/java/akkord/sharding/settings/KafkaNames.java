@@ -43,13 +43,13 @@ final class KafkaNames {
      * @param remark gets a sentence for what is left out
      * @throws SettingsException a name that must not be left out
      */
-    static Config placed(Config layer, Config reference, Consumer<String> remark) {
+    static Config placed(Config layer, Config stronger, Config reference, Consumer<String> remark) {
         KafkaNames names = new KafkaNames(layer, reference, remark);
-        names.place();
+        names.place(stronger);
         return names.placed;
     }
 
-    private void place() {
+    private void place(Config stronger) {
         Map<String, ConfigValue> found = new TreeMap<>();
         for (Map.Entry<String, ConfigValue> root : placed.root().entrySet()) {
             String name = root.getKey();
@@ -68,7 +68,7 @@ final class KafkaNames {
             });
         Map<String, ConfigValue> own = Equivalents.of(found);
         own.forEach(this::put);
-        placed = KafkaQuorum.joined(placed, reference, found, remark);
+        placed = KafkaQuorum.joined(placed, stronger, reference, found, remark);
         found.forEach(this::place);
         if (!meaningless.isEmpty())
             remark.accept(

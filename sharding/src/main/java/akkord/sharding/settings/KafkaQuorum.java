@@ -23,11 +23,14 @@ final class KafkaQuorum {
      * {@code layer}, joining the hosts of Kafka's controllers if this node is one of several. Nodes answer only under the name that
      * they advertise, so the list must have this one under that name.
      *
+     * @param stronger what overrides the layer, such as flags
      * @param kafka settings by Kafka's names; the one that is taken over is removed
      */
-    static Config joined(Config layer, Config reference, Map<String, ConfigValue> kafka, Consumer<String> remark) {
-        if (kafka.isEmpty() || layer.hasPathOrNull(JOIN)) return layer;
-        Config all = InterBrokerAddress.asFarAsKnown(layer, kafka).withFallback(reference);
+    static Config joined(
+            Config layer, Config stronger, Config reference, Map<String, ConfigValue> kafka, Consumer<String> remark) {
+        if (kafka.isEmpty() || layer.hasPathOrNull(JOIN) || stronger.hasPathOrNull(JOIN)) return layer;
+        Config all = stronger.withFallback(InterBrokerAddress.asFarAsKnown(layer, kafka))
+                .withFallback(reference);
         String advertised = text(all.getValue("akkord.advertised-host"));
         String self = advertised.isEmpty() ? text(all.getValue("akkord.host")) : advertised;
         boolean isOneOfSeveral = kafka.containsKey("zookeeper.connect")

@@ -47,6 +47,11 @@ class ServerPropertiesTest {
         assertThat(SettingsReader.read(layers).join())
                 .containsExactly(new HostPort("a.example", 25520), new HostPort("b.example", 25520));
         assertThat(layers.remarks()).singleElement().asString().contains("is taken as --join");
+
+        List<SettingOverride> flags = List.of(SettingOverride.property("akkord.cluster.port", "25600"));
+        assertThat(SettingsReader.read(ConfigLayers.load(folder.resolve("server.properties"), flags, new Properties()))
+                        .join())
+                .containsExactly(new HostPort("a.example", 25600), new HostPort("b.example", 25600));
     }
 
     @Test
