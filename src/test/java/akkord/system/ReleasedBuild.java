@@ -15,6 +15,8 @@ final class ReleasedBuild {
 
     private static final String COMMIT = "42dde58df55f3710a178606c8b7d07fc51b133b1";
 
+    private static final int BUILD_MINUTES_MAX = 15;
+
     private ReleasedBuild() {}
 
     /** A built checkout: the one in {@code -Dakkord.released} or {@code AKKORD_RELEASED}, else one made once in the user's cache. */
@@ -40,7 +42,17 @@ final class ReleasedBuild {
                         + exported.err());
         succeed(home, "tar", "-xf", sources.toString());
         Files.delete(sources);
-        succeed(home, "mvn", "-q", "-B", "package", "-DskipTests", "-pl", "sharding", "-am");
+        succeed(
+                home,
+                "mvn",
+                "-q",
+                "-B",
+                "package",
+                "-Dmaven.test.skip",
+                "-Dspotless.check.skip",
+                "-pl",
+                "sharding",
+                "-am");
         Files.createFile(home.resolve(".built"));
     }
 
@@ -50,6 +62,6 @@ final class ReleasedBuild {
     }
 
     private static Ran run(Path folder, String... command) {
-        return Ran.of(new ProcessBuilder(command).directory(folder.toFile()));
+        return Ran.of(new ProcessBuilder(command).directory(folder.toFile()), new byte[0], BUILD_MINUTES_MAX);
     }
 }

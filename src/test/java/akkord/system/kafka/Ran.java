@@ -23,6 +23,10 @@ public record Ran(List<String> command, int exitCode, String out, String err) {
 
     /** @param input for its standard input */
     static Ran of(ProcessBuilder builder, byte[] input) {
+        return of(builder, input, MINUTES_MAX);
+    }
+
+    public static Ran of(ProcessBuilder builder, byte[] input, int minutesMax) {
         try {
             Process process = builder.start();
             CompletableFuture<String> out = Akkord.drained(process.getInputStream());
@@ -33,7 +37,7 @@ public record Ran(List<String> command, int exitCode, String out, String err) {
                 // A program may end without having read everything: then its exit code tells.
                 assert !closedEarly.getMessage().isEmpty();
             }
-            if (process.waitFor(MINUTES_MAX, TimeUnit.MINUTES))
+            if (process.waitFor(minutesMax, TimeUnit.MINUTES))
                 return new Ran(builder.command(), process.exitValue(), out.join(), err.join());
             process.destroyForcibly();
             throw new AssertionError(builder.command() + " did not end: " + out.join() + err.join());
