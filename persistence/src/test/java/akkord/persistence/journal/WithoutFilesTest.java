@@ -63,7 +63,7 @@ class WithoutFilesTest {
         assertThat(node.read("a")).hasSize(nr).last().isEqualTo(nr + EVENT);
         assertThat(node.write("stale", "a", nr, "z").accepted()).isFalse();
         assertThat(node.read("nobody")).isEmpty();
-        assertThat(partsOfASnapshot(node, 1)).as("it does not vote itself").isZero();
+        assertThat(partsOfASnapshot(node, 1)).as("in parts, as on any node").isEqualTo(3);
 
         Files.move(aside, files);
         await("its own files", () -> !node.journal().voters().isEmpty());
