@@ -143,14 +143,16 @@ class KcatTest {
                         "-c=min.cleanable.dirty.ratio=0")
                 .succeeded();
         for (int i = 0; i < 20; i++) produce("a=" + i + "\nb=" + i + "\nc=\n", "-t", topic, "-p", "0");
+        // A record alone in the segment that is written to: compaction then has one last state, which all readers see
+        // alike.
+        produce("d=last\n", "-t", topic, "-p", "0");
 
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS_MAX);
         List<String> read = kcat.read(topic, "beginning");
-        while (read.size() > 9 && System.nanoTime() < deadline) read = kcat.read(topic, "beginning");
+        while (read.size() > 4 && System.nanoTime() < deadline) read = kcat.read(topic, "beginning");
 
-        assertThat(read).hasSizeBetween(3, 9);
         assertThat(read.stream().map(Samples::withoutTime))
-                .endsWith("57 a=19 h=1 h=2", "58 b=19 h=1 h=2", "59 c=NULL h=1 h=2");
+                .containsExactly("57 a=19 h=1 h=2", "58 b=19 h=1 h=2", "59 c=NULL h=1 h=2", "60 d=last h=1 h=2");
         assertThat(kcat.read(topic, 1)).isEqualTo(read);
         assertThat(SHARED.reference().read(topic, 0, 0, read.size())).isEqualTo(read);
         assertThat(Printed.byGrpc(SHARED.node(), topic)).isEqualTo(read);
