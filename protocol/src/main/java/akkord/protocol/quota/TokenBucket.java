@@ -1,18 +1,29 @@
 package akkord.protocol.quota;
 
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
- * What has been used of one quota. It drains at the quota's rate, and whoever has filled it above the burst pauses until it is down
- * to that. Over a long time this gives the same pauses as Kafka's sampled rates do (KIP-13, KIP-599). Any thread.
+ * What has been used of one rate: a client's quota, or a throttle of replication. It drains at the rate, which may change at any time,
+ * and whoever has filled it above the burst pauses until it is down to that. Over a long time this gives the same pauses as Kafka's
+ * sampled rates do (KIP-13, KIP-599). Any thread.
  */
-final class TokenBucket {
+public final class TokenBucket {
     private static final double NANOS_PER_SECOND = 1e9;
+
     /** What {@code throttle_time_ms} can say. */
     private static final double PAUSE_NANOS_MAX = Integer.MAX_VALUE * 1e6;
 
+    /** A portion is what flows in this time. */
+    private static final long PORTION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long WAIT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+
     private final double burstSeconds;
+
+    /** Below 0 by what was granted and is not used yet. */
     private double used;
+
     private long drainedAtNanos;
 
     /** @param burstSeconds so many seconds' worth may be used at once after a rest */
@@ -21,13 +32,29 @@ final class TokenBucket {
         this.drainedAtNanos = nowNanos;
     }
 
-    /** @return the pause that is due after this, in nanoseconds */
-    synchronized long use(double amount, double perSecond, long nowNanos) {
+    /** For an even flow: no more than a portion is saved up. */
+    public static TokenBucket inPortions(long nowNanos) {
+        return new TokenBucket(PORTION_NANOS / NANOS_PER_SECOND, nowNanos);
+    }
+
+    /** How many bytes should go at once. */
+    public static int portion(long bytesPerSecond) {
+        return Math.max(1, (int) (bytesPerSecond * (PORTION_NANOS / NANOS_PER_SECOND)));
+    }
+
+    /** What may be used now without a pause; below 0 during one. */
+    synchronized double left(double perSecond, long nowNanos) {
         // threads read the clock before they come here, so it may seem to go back
         long passedNanos = Math.max(0, nowNanos - drainedAtNanos);
         drainedAtNanos += passedNanos;
-        used = Math.max(0, used - perSecond * passedNanos / NANOS_PER_SECOND) + amount;
-        double excess = used - perSecond * burstSeconds;
+        if (used > 0) used = Math.max(0, used - perSecond * passedNanos / NANOS_PER_SECOND);
+        return perSecond * burstSeconds - used;
+    }
+
+    /** @return the pause that is due after this, in nanoseconds */
+    synchronized long use(double amount, double perSecond, long nowNanos) {
+        double excess = amount - left(perSecond, nowNanos);
+        used += amount;
         return excess <= 0 ? 0 : (long) Math.min(PAUSE_NANOS_MAX, Math.ceil(excess / perSecond * NANOS_PER_SECOND));
     }
 
@@ -37,5 +64,26 @@ final class TokenBucket {
         if (pauseNanos <= pauseNanosMax) return OptionalLong.of(pauseNanos);
         used -= amount;
         return OptionalLong.empty();
+    }
+
+    /** 0: a portion may go now; else when to ask again, which is soon, so that a new rate holds at once. */
+    public long waitNanos(long bytesPerSecond, long nowNanos) {
+        long pauseNanos = use(0, (double) bytesPerSecond, nowNanos);
+        if (bytesPerSecond == 0) return PORTION_NANOS;
+        return pauseNanos == 0 ? 0 : Math.max(WAIT_NANOS_MIN, Math.min(PORTION_NANOS, pauseNanos));
+    }
+
+    /** A batch cannot be cut, so this may be more than is left: the next portion waits until that is paid. */
+    public synchronized void take(long bytes) {
+        used += (double) bytes;
+    }
+
+    /**
+     * So many may go besides the rate.
+     *
+     * @param savedMax bounds what this adds to the burst
+     */
+    public synchronized void grant(long bytes, long savedMax) {
+        used = Math.max(used - (double) bytes, (double) -savedMax);
     }
 }

@@ -1,9 +1,9 @@
 package akkord.protocol.door.kafka.follower;
 
-import akkord.protocol.balance.TokenBucket;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.quota.TokenBucket;
 
 /** One follower of one partition while it is not in sync: when it is sent records next, and how many. Event loop of its session. */
 final class CatchUp {
@@ -22,7 +22,7 @@ final class CatchUp {
     CatchUp(LeaderThrottle throttle, int follower, long nowNanos) {
         this.throttle = throttle;
         this.follower = follower;
-        this.copyBucket = new TokenBucket(nowNanos);
+        this.copyBucket = TokenBucket.inPortions(nowNanos);
         this.notBeforeNanos = nowNanos;
     }
 

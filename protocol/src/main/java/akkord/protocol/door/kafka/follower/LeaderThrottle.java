@@ -2,11 +2,11 @@ package akkord.protocol.door.kafka.follower;
 
 import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.balance.ReplicationQuota;
-import akkord.protocol.balance.TokenBucket;
 import akkord.protocol.door.kafka.fetch.FetchContext;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.quota.TokenBucket;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderThrottle {
     private final FetchContext context;
-    private final TokenBucket bucket = new TokenBucket(System.nanoTime());
+    private final TokenBucket bucket = TokenBucket.inPortions(System.nanoTime());
     private volatile @Nullable Rates rates;
 
     /**

@@ -1,9 +1,9 @@
 package akkord.protocol.door.kafka.replica;
 
 import akkord.protocol.balance.ReplicationQuota;
-import akkord.protocol.balance.TokenBucket;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.quota.TokenBucket;
 import io.netty.channel.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class FollowerThrottle {
     private final MetadataCache metadata;
     private final long rateOfFile;
     private final int partitionBytesMax;
-    private final TokenBucket bucket = new TokenBucket(System.nanoTime());
+    private final TokenBucket bucket = TokenBucket.inPortions(System.nanoTime());
     private final Map<FollowedPartition, LeaderLink> waiting = new LinkedHashMap<>();
     private ReplicationQuota quota;
     private boolean scheduled;
@@ -56,7 +56,7 @@ final class FollowerThrottle {
                 data.errorCode() == Errors.NONE.code() ? data.highWatermark() : Long.MAX_VALUE);
         if (follower.portion() == 0) return;
         bucket.take(data.records() == null ? 0 : data.records().sizeInBytes());
-        bucket.grant(follower.takePrepaid(), TokenBucket.portion(quota.bytesPerSecond()));
+        bucket.grant(follower.takePrepaid(), 0);
     }
 
     /** Not one that has caught up: its next fetch is what brings it in sync. */

@@ -1,4 +1,4 @@
-package akkord.protocol.balance;
+package akkord.protocol.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ class TokenBucketTest {
     @ParameterizedTest
     @ValueSource(ints = {100, 10_000, 1_000_000})
     void theRateHoldsForBatchesOfAnySizeAndIdleTimeIsNotSavedUp(int batch) {
-        TokenBucket bucket = new TokenBucket(0);
+        TokenBucket bucket = TokenBucket.inPortions(0);
         long sent = 0;
         for (long now = 1_000 * SECOND; now < 1_100 * SECOND; ) {
             long wait = bucket.waitNanos(100_000, now);
@@ -26,12 +26,12 @@ class TokenBucketTest {
 
     @Test
     void aHigherRateOrAGrantPaysTheDebt() {
-        TokenBucket bucket = new TokenBucket(0);
+        TokenBucket bucket = TokenBucket.inPortions(0);
         bucket.take(1_000_000);
         assertThat(bucket.waitNanos(1, SECOND)).isEqualTo(SECOND / 10);
         assertThat(bucket.waitNanos(Long.MAX_VALUE, 2 * SECOND)).isZero();
 
-        TokenBucket other = new TokenBucket(0);
+        TokenBucket other = TokenBucket.inPortions(0);
         other.take(1_000);
         other.grant(1_000, 1_000);
         assertThat(other.waitNanos(1, 0)).isZero();
