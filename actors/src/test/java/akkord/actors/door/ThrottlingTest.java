@@ -15,8 +15,10 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -94,25 +96,72 @@ class ThrottlingTest {
                 .array());
     }
 
-    @Test
-    void aClientThatIgnoresItsPauseIsNotReadWhileOthersAre() throws Exception {
-        write("muted", 1);
-        limit("client-id", "rude", "producer_byte_rate", 1);
-        ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(30_000);
+    private static ProduceRequestData records(String topic, int acks, int timeoutMillis) {
+        var request = new ProduceRequestData().setAcks((short) acks).setTimeoutMs(timeoutMillis);
         var records = MemoryRecords.withRecords(
                 org.apache.kafka.common.compress.Compression.NONE, new SimpleRecord(new byte[1000]));
         request.topicData()
                 .add(new ProduceRequestData.TopicProduceData()
-                        .setName("muted")
+                        .setName(topic)
                         .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData().setRecords(records))));
+        return request;
+    }
+
+    private static ProduceResponseData produced(Wire wire) throws IOException {
+        return wire.receive().read(ApiKeys.PRODUCE, 9, new ProduceResponseData());
+    }
+
+    @Test
+    void aClientThatIgnoresItsPauseIsNotReadWhileOthersAre() throws Exception {
+        write("muted", 1);
+        limit("client-id", "rude", "producer_byte_rate", 1);
+        ProduceRequestData request = records("muted", 1, 30_000);
         try (Wire wire = new Wire(node.door().port())) {
             send(send(wire, "rude", 9, request), "rude", 9, request);
-            assertThat(wire.receive()
-                            .read(ApiKeys.PRODUCE, 9, new ProduceResponseData())
-                            .throttleTimeMs())
-                    .isBetween(1_000_000, 1_200_000);
+            assertThat(produced(wire).throttleTimeMs()).isBetween(1_000_000, 1_200_000);
             assertThat(write("muted", 1)).as("behind only the first of the two").isEqualTo(2);
         }
+    }
+
+    @Test
+    void recordsOfANewConnectionWaitOutThePauseAndThoseThatTheirClientHasGivenUpAreNotWritten() throws Exception {
+        write("held", 1);
+        limit("client-id", "restless", "producer_byte_rate", 1);
+        ProduceRequestData patient = records("held", 1, Integer.MAX_VALUE);
+        try (Wire first = new Wire(node.door().port());
+                Wire second = new Wire(node.door().port())) {
+            produced(send(send(first, "restless", 9, patient), "restless", 9, patient));
+            send(second, "restless", 9, patient);
+            assertThat(write("held", 1)).isEqualTo(2);
+        }
+        try (Wire third = new Wire(node.door().port())) {
+            ProduceResponseData inTime = produced(send(third, "restless", 9, records("held", 1, 200)));
+            assertThat(inTime.responses()
+                            .iterator()
+                            .next()
+                            .partitionResponses()
+                            .get(0)
+                            .baseOffset())
+                    .isEqualTo(3);
+        }
+    }
+
+    @Test
+    void recordsWithoutAcksAreWrittenThoughTheirClientHasGoneDuringItsPause() throws Exception {
+        write("left", 1);
+        limit("client-id", "hasty", "producer_byte_rate", 1);
+        try (Wire first = new Wire(node.door().port());
+                Wire second = new Wire(node.door().port())) {
+            produced(send(first, "hasty", 9, records("left", 1, 30_000)));
+            for (int i = 0; i < 2; i++) send(second, "hasty", 9, records("left", 0, 200));
+        }
+        TopicPartition left = new TopicPartition("left", 0);
+        long deadline = System.nanoTime() + KafkaNode.PATIENCE.toNanos();
+        while (admin.listOffsets(Map.of(left, OffsetSpec.latest()))
+                        .partitionResult(left)
+                        .get()
+                        .offset()
+                < 4) assertThat(System.nanoTime()).as("time is up").isLessThan(deadline);
     }
 
     @Test
@@ -143,19 +192,35 @@ class ThrottlingTest {
         assertThat(fetch("free").throttleTimeMs()).isZero();
     }
 
+    @Test
+    void whoHasSatOutItsPauseIsServedThoughOthersHaveUsedTheQuotaMeanwhile() throws Exception {
+        write("read", 1000);
+        limit("client-id", "shared", "consumer_byte_rate", 1_000_000);
+        try (Wire lasting = new Wire(node.door().port())) {
+            assertThat(fetch(lasting, "shared", 0).responses()).isNotEmpty();
+            limit("client-id", "shared", "consumer_byte_rate", 1);
+            assertThat(fetch("shared").throttleTimeMs()).isPositive();
+            assertThat(fetch(lasting, "shared", 0).responses()).isNotEmpty();
+        }
+    }
+
     private static FetchResponseData fetch(String clientId) throws IOException {
         return fetch(clientId, 0);
     }
 
     private static FetchResponseData fetch(String clientId, int sessionId) throws IOException {
+        try (Wire wire = new Wire(node.door().port())) {
+            return fetch(wire, clientId, sessionId);
+        }
+    }
+
+    private static FetchResponseData fetch(Wire wire, String clientId, int sessionId) throws IOException {
         FetchRequestData request = new FetchRequestData()
                 .setSessionId(sessionId)
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopic("read")
                         .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20)))));
-        try (Wire wire = new Wire(node.door().port())) {
-            return send(wire, clientId, 12, request).receive().read(ApiKeys.FETCH, 12, new FetchResponseData());
-        }
+        return send(wire, clientId, 12, request).receive().read(ApiKeys.FETCH, 12, new FetchResponseData());
     }
 
     @Test

@@ -87,10 +87,16 @@ public final class QuotaLedger {
         return Math.min(windowNanos, bucket.use(amount / NANOS_PER_PERCENT, share.limit(), now));
     }
 
-    /** The most that one fetch should bring, so that its pause stays below the time-outs of clients. */
+    /**
+     * The most that one fetch should bring: what is left of the quota, or a small portion. A pause is as long as the fetches of all who
+     * share the quota take together, and must stay below the time-outs of sessions and locks.
+     */
     public int fetchBytesMax(Caller caller, String clientId) {
         QuotaShare share = share(caller, clientId, QuotaKind.CONSUMER_BYTE_RATE);
-        return share == null ? Integer.MAX_VALUE : (int) Math.max(1, share.limit() * burstSeconds);
+        if (share == null) return Integer.MAX_VALUE;
+        long now = clockNanos.getAsLong();
+        double left = bucket(QuotaKind.CONSUMER_BYTE_RATE, share, now).left(share.limit(), now);
+        return (int) Math.max(TokenBucket.portion((long) share.limit()), left);
     }
 
     /**
@@ -100,16 +106,21 @@ public final class QuotaLedger {
      */
     public OptionalLong connect(InetAddress address) {
         long now = clockNanos.getAsLong();
-        QuotaShare share = QuotaShare.ofAddress(quotas(), address);
-        OptionalLong own = share == null
-                ? OptionalLong.of(0)
-                : bucket(QuotaKind.CONNECTION_CREATION_RATE, share, now).useWithin(windowNanos, 1, share.limit(), now);
+        OptionalLong own = connectAmongNodes(address);
         int ofAll = settings.get().integer("max.connection.creation.rate");
         if (own.isEmpty() || ofAll == Integer.MAX_VALUE) return own;
         // at least one a second, as in Kafka: else nobody could come to raise it again
         OptionalLong all =
                 allConnections.useWithin(TimeUnit.SECONDS.toNanos((long) burstSeconds), 1, Math.max(1, ofAll), now);
         return all.isEmpty() ? all : OptionalLong.of(Math.max(own.getAsLong(), all.getAsLong()));
+    }
+
+    /** The same at a listener that nodes have for themselves: the node's rate is left out, or clients could keep followers away. */
+    public OptionalLong connectAmongNodes(InetAddress address) {
+        QuotaShare share = QuotaShare.ofAddress(quotas(), address);
+        if (share == null) return OptionalLong.of(0);
+        long now = clockNanos.getAsLong();
+        return bucket(QuotaKind.CONNECTION_CREATION_RATE, share, now).useWithin(windowNanos, 1, share.limit(), now);
     }
 
     public PartitionCounts partitionCounts() {

@@ -76,6 +76,15 @@ class QuotaLedgerTest {
     }
 
     @Test
+    void aFetchBringsWhatIsLeftOfTheQuotaOrATenthOfASecondsWorth() {
+        set(of(Name.DEFAULT, null), Map.of(CONSUMER_BYTE_RATE, 1000.0));
+        ledger.use(ALICE, "one", CONSUMER_BYTE_RATE, 7000);
+        assertThat(ledger.fetchBytesMax(ALICE, "two")).isEqualTo(3000);
+        ledger.use(ALICE, "two", CONSUMER_BYTE_RATE, 4000);
+        assertThat(ledger.fetchBytesMax(ALICE, "one")).isEqualTo(100);
+    }
+
+    @Test
     void theUsersOfAClientIdShareItsQuota() {
         set(of(null, Name.DEFAULT), Map.of(PRODUCER_BYTE_RATE, 100.0));
         ledger.use(ALICE, "app", PRODUCER_BYTE_RATE, 1000);
@@ -119,5 +128,6 @@ class QuotaLedgerTest {
         settings = BrokerSettings.of(Map.of("max.connection.creation.rate", "1"));
         assertThat(ledger.connect(HERE)).hasValue(0);
         assertThat(ledger.connect(InetAddress.getByName("127.0.0.2"))).hasValue(SECOND);
+        assertThat(ledger.connectAmongNodes(HERE)).hasValue(0);
     }
 }

@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private boolean reading;
     /** The client is gone; what it has sent whole is still taken. */
     private boolean inputEnded;
+
+    /** It has given up on the answers, and sends those records again: taking them would double them, and lengthen the pause. */
+    private boolean goneDuringPause;
     /** Another protocol was answered: what comes until the client has hung up is thrown away. */
     private boolean saidGoodbye;
 
@@ -142,13 +146,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             return;
         }
         Call call = new Call(this, kind, frame, decoded);
-        call.throttle(ThrottledCall.of(services.quotas(), call, decoded.body()));
+        ThrottledCall throttled = ThrottledCall.of(services.quotas(), call, decoded.body());
+        call.throttle(throttled);
         calls.add(call);
         services.counters().requests().increment();
-        dispatch(kind, call, decoded);
+        long holdNanos = throttled == null ? 0 : throttled.holdNanos(decoded.body());
+        if (holdNanos == 0) dispatch(kind, call, decoded);
+        else {
+            call.onHurry(mute::lift);
+            mute.hold(holdNanos, () -> dispatch(kind, call, decoded));
+        }
     }
 
     private void dispatch(RequestRow kind, Call call, RequestDecoder.Decoded decoded) {
+        if (goneDuringPause && decoded.body() instanceof ProduceRequestData produce && produce.acks() != 0) {
+            call.answerNothing();
+            return;
+        }
         if (kind.where() == RequestRow.Where.EVENT_LOOP) {
             handle(kind, call, decoded);
             return;
@@ -307,8 +321,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     public void channelInactive(ChannelHandlerContext ignored) {
         // Records sent without acks: nobody else would send them again.
         inputEnded = true;
-        mute.lift();
+        goneDuringPause = mute.isOn();
         try {
+            mute.lift();
             frames.deliver();
         } finally {
             liveness.end();

@@ -71,12 +71,15 @@ public final class Listener {
         return bind(settings, services, transport, List.of(new ListenerPort(address, ListenerSecurity.OPEN)));
     }
 
-    /** All of them, or none. */
+    /** All of them, or none. @param ports the inter-broker listener first */
     public static CompletionStage<Listener> bind(
             ListenerSettings settings, Services services, Transport transport, List<ListenerPort> ports) {
         Listener listener = new Listener(settings, services, transport);
         CompletableFuture<Listener> bound = CompletableFuture.completedFuture(listener);
-        for (ListenerPort port : ports) bound = bound.thenCompose(before -> listener.open(transport, port));
+        for (ListenerPort port : ports) {
+            boolean ofNodes = ports.size() > 1 && ports.indexOf(port) == 0;
+            bound = bound.thenCompose(before -> listener.open(transport, port, ofNodes));
+        }
         return bound.whenComplete((all, failure) -> {
             if (failure != null) listener.loops.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
             else
@@ -87,14 +90,14 @@ public final class Listener {
         });
     }
 
-    private CompletionStage<Listener> open(Transport transport, ListenerPort port) {
+    private CompletionStage<Listener> open(Transport transport, ListenerPort port, boolean ofNodes) {
         ListenerSecurity security = port.security();
         ChannelTls tls = security.protocol().isEncrypted() ? new ChannelTls(security) : null;
         if (tls != null)
             LOG.info("listener {} is {}, encrypted by {}", security.name(), security.protocol(), tls.engine());
         CompletableFuture<Listener> opened = new CompletableFuture<>();
-        ChannelFuture binding =
-                bootstrap(transport, channel -> accept(channel, security, tls)).bind(port.address());
+        ChannelFuture binding = bootstrap(transport, channel -> accept(channel, security, tls, ofNodes))
+                .bind(port.address());
         servers.add(binding.channel());
         binding.addListener(done -> {
             if (done.isSuccess()) opened.complete(this);
@@ -125,10 +128,12 @@ public final class Listener {
         return bootstrap;
     }
 
-    private void accept(Channel channel, ListenerSecurity security, @Nullable ChannelTls tls) {
+    private void accept(Channel channel, ListenerSecurity security, @Nullable ChannelTls tls, boolean ofNodes) {
         EventLoops.carriesWork(channel.eventLoop());
         InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        OptionalLong delayNanos = services.quotas().connect(address);
+        OptionalLong delayNanos = ofNodes
+                ? services.quotas().connectAmongNodes(address)
+                : services.quotas().connect(address);
         if (delayNanos.isEmpty()) {
             LOG.info("refusing a Kafka connection of {}: it is above the quota on new connections", address);
             channel.close();

@@ -10,6 +10,7 @@ final class Mute {
     private final Channel channel;
     private final Runnable onEnd;
     private @Nullable ScheduledFuture<?> end;
+    private @Nullable Runnable held;
 
     Mute(Channel channel, Runnable onEnd) {
         this.channel = channel;
@@ -22,20 +23,30 @@ final class Mute {
 
     void atLeastFor(long nanos) {
         if (nanos <= 0 || !channel.isOpen() || (end != null && end.getDelay(TimeUnit.NANOSECONDS) >= nanos)) return;
-        lift();
+        if (end != null) end.cancel(false);
         end = channel.eventLoop()
                 .schedule(
                         () -> {
-                            end = null;
+                            lift();
                             onEnd.run();
                         },
                         nanos,
                         TimeUnit.NANOSECONDS);
     }
 
+    /** Has {@code request} handled after so long, or when the pause is lifted: in any case before the next one is read. */
+    void hold(long nanos, Runnable request) {
+        atLeastFor(nanos);
+        if (isOn()) held = request;
+        else request.run();
+    }
+
     /** A pause may be days long, and its timer would keep a closed connection in memory. */
     void lift() {
         if (end != null) end.cancel(false);
         end = null;
+        Runnable request = held;
+        held = null;
+        if (request != null) request.run();
     }
 }

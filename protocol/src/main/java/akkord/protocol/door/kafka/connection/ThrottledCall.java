@@ -3,12 +3,15 @@ package akkord.protocol.door.kafka.connection;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.QuotaKind;
+import io.netty.util.AttributeKey;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * client has to pause, and for that time its connection is not read. Nothing waits in a thread or in a shared line.
  */
 final class ThrottledCall {
+    private static final AttributeKey<Boolean> HAS_PRODUCED = AttributeKey.valueOf(ThrottledCall.class, "produced");
+    private static final AttributeKey<Boolean> HAS_FETCHED = AttributeKey.valueOf(ThrottledCall.class, "fetched");
+
     private final QuotaLedger quotas;
     private final Call call;
     private final Caller caller;
@@ -44,6 +50,17 @@ final class ThrottledCall {
         return exempt ? null : new ThrottledCall(quotas, call);
     }
 
+    /**
+     * How long the request waits before it is handled. Records cannot be sent back without harm to their order, so those of a new
+     * connection wait out the pause: at most half of the client's time-out, after which it would send them again.
+     */
+    long holdNanos(ApiMessage request) {
+        if (!(request instanceof ProduceRequestData produce) || !isFirst(HAS_PRODUCED)) return 0;
+        return Math.min(
+                quotas.use(caller, clientId, QuotaKind.PRODUCER_BYTE_RATE, 0),
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, produce.timeoutMs() / 2)));
+    }
+
     /** Has {@code handler} run, unless a quota forbids the request, and counts the time for which it holds this thread. */
     void handle(ApiMessage request, Runnable handler) {
         long began = System.nanoTime();
@@ -55,7 +72,7 @@ final class ThrottledCall {
         if (call.key() == ApiKeys.PRODUCE) use(QuotaKind.PRODUCER_BYTE_RATE, call.frameBytes());
         if (request instanceof FetchRequestData fetch) return admitFetch(fetch);
         if (request instanceof ShareFetchRequestData fetch)
-            fetch.setMaxBytes(Math.min(fetch.maxBytes(), quotas.fetchBytesMax(caller, clientId)));
+            fetch.setMaxBytes(Math.min(fetch.maxBytes(), fetchBytesMax()));
         partitionsByTopic = TopicMutations.asked(request, quotas::partitionCounts);
         if (partitionsByTopic.isEmpty()
                 || !TopicMutations.mayBeRefused(call)
@@ -65,13 +82,25 @@ final class ThrottledCall {
         return false;
     }
 
-    /** A new connection must not be a way around the pause. A fetch within a session has waited, and has to move the session on. */
     private boolean admitFetch(FetchRequestData fetch) {
-        fetch.setMaxBytes(Math.min(fetch.maxBytes(), quotas.fetchBytesMax(caller, clientId)));
-        boolean continuesOrCloses = fetch.sessionEpoch() > 0 || fetch.topics().isEmpty();
-        if (continuesOrCloses || use(QuotaKind.CONSUMER_BYTE_RATE, 0) == 0) return true;
-        call.answer(new FetchResponseData());
-        return false;
+        int bytesMax = fetchBytesMax();
+        fetch.setMaxBytes(Math.min(fetch.maxBytes(), bytesMax));
+        if (bytesMax == 0) call.answer(new FetchResponseData());
+        return bytesMax > 0;
+    }
+
+    /** None on a new connection during a pause; it is told the pause instead. */
+    private int fetchBytesMax() {
+        boolean pauses = isFirst(HAS_FETCHED) && use(QuotaKind.CONSUMER_BYTE_RATE, 0) > 0;
+        return pauses ? 0 : quotas.fetchBytesMax(caller, clientId);
+    }
+
+    /**
+     * A new connection must not be a way around the pause. Later requests have sat out their own, and are served however much others
+     * have used since: else those who share a quota could keep each other out for ever.
+     */
+    private boolean isFirst(AttributeKey<Boolean> asked) {
+        return call.ofConnection().attr(asked).getAndSet(true) == null;
     }
 
     /** Counts the answer, and returns it with the pause in it. Event loop only. */
