@@ -29,6 +29,7 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
     private final Deque<ProduceRequest> unanswered = new ArrayDeque<>();
     private long inFlightBytes;
     private long unansweredRecords;
+    private long movedNanos;
     private @Nullable Status ended;
 
     ProduceStream(
@@ -60,10 +61,10 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
     @Override
     public void finish(Duration atMost) throws InterruptedException {
         call.halfClose();
-        long end = System.nanoTime() + atMost.toNanos();
         synchronized (this) {
+            movedNanos = System.nanoTime();
             while (ended == null) {
-                long millis = (end - System.nanoTime()) / 1_000_000;
+                long millis = atMost.minusNanos(System.nanoTime() - movedNanos).toMillis();
                 if (millis <= 0) throw endedEarly(Status.DEADLINE_EXCEEDED.withDescription(atMost.toSeconds() + " s"));
                 wait(millis);
             }
@@ -102,6 +103,7 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
             synchronized (ProduceStream.this) {
                 inFlightBytes -= request.getSerializedSize();
                 unansweredRecords -= request.getRecordsCount();
+                movedNanos = System.nanoTime();
                 ProduceStream.this.notifyAll();
             }
         }

@@ -12,6 +12,7 @@ public interface RequestStream {
     /**
      * Says that no more will be sent and waits for every answer.
      *
+     * @param atMost for each of them: under a quota all together may take any time
      * @throws ServerRefusedException some answers never came: see {@link #unansweredRecords}
      */
     void finish(Duration atMost) throws InterruptedException;
