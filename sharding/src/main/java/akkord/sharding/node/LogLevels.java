@@ -11,7 +11,6 @@ public final class LogLevels {
     private LogLevels() {}
 
     /** @param which {@code akkord.security.audit}; "none" leaves the level to the log's configuration */
-    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // it is SLF4J's lock that must be waited for
     static void audit(String which) {
         if (which.equals("none")) return;
         Level level =
@@ -22,22 +21,28 @@ public final class LogLevels {
                         throw new StartFailedException(
                                 "akkord.security.audit is \"" + which + "\", expected none, refused or all");
                 };
-        // another thread may be starting the logging, under this lock: until then loggers are stand-ins without a level
-        synchronized (LoggerFactory.class) {
-            if (LoggerFactory.getLogger(AuditLog.LOGGER) instanceof Logger audit) audit.setLevel(level);
-        }
+        set(AuditLog.LOGGER, level);
     }
 
     /** @param level as in the settings, such as {@code debug} */
     public static void apply(String level) {
         if (System.getProperty("logback.configurationFile") != null) return;
         Level wanted = Level.toLevel(level);
-        if (LoggerFactory.getLogger("akkord") instanceof Logger own) own.setLevel(wanted);
+        set("akkord", wanted);
         // the story is told at info: a quieter node tells none
-        if (LoggerFactory.getLogger("akkord.cluster") instanceof Logger story) story.setLevel(wanted);
+        set("akkord.cluster", wanted);
         // at debug also what the libraries say
         boolean curious = !wanted.isGreaterOrEqual(Level.INFO);
-        if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root)
-            root.setLevel(curious ? Level.INFO : wanted.isGreaterOrEqual(Level.ERROR) ? Level.ERROR : Level.WARN);
+        set(
+                Logger.ROOT_LOGGER_NAME,
+                curious ? Level.INFO : wanted.isGreaterOrEqual(Level.ERROR) ? Level.ERROR : Level.WARN);
+    }
+
+    /** Another thread may be starting the logging, under this lock: until then loggers are stand-ins without a level. */
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // it is SLF4J's lock that must be waited for
+    private static void set(String name, Level level) {
+        synchronized (LoggerFactory.class) {
+            if (LoggerFactory.getLogger(name) instanceof Logger logger) logger.setLevel(level);
+        }
     }
 }
