@@ -52,7 +52,7 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
                     flags, placed(fromFile.resolveWith(everything), flags, reference, remarks));
             return new ConfigLayers(given, given.withFallback(defaults).resolve(), reference, List.copyOf(remarks));
         } catch (ConfigException e) {
-            throw new SettingsException("cannot use the configuration: " + sentence(e), e);
+            throw Secrets.without("cannot use the configuration", e);
         }
     }
 
@@ -72,7 +72,7 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
                             .setOriginDescription(file.toString())
                             .appendIncluder(new IncludedFiles(file, null)));
         } catch (ConfigException e) {
-            throw new SettingsException("ill-formed configuration: " + sentence(e), e);
+            throw Secrets.without("ill-formed configuration", e);
         } catch (IOException e) {
             throw new SettingsException("cannot read the configuration file " + file + ": " + e.getMessage(), e);
         }
@@ -90,13 +90,13 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
         try {
             return config.withValue(override.key(), value(override, reference));
         } catch (ConfigException e) {
-            throw new SettingsException("cannot use " + override.origin() + ": " + sentence(e), e);
+            throw Secrets.without("cannot use " + override.origin(), e);
         }
     }
 
     private static ConfigValue value(SettingOverride override, Config reference) {
         String text = override.value();
-        if (text.startsWith("[") || text.startsWith("{"))
+        if ((text.startsWith("[") || text.startsWith("{")) && !Secrets.isOne(override.key()))
             return ConfigFactory.parseString(
                             "value = " + text, ConfigParseOptions.defaults().setOriginDescription(override.origin()))
                     .getValue("value");
@@ -110,13 +110,5 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
                         .toList()
                 : text;
         return ConfigValueFactory.fromAnyRef(value, override.origin());
-    }
-
-    /** The library's own message names file and line; its first line says it all. */
-    private static String sentence(ConfigException e) {
-        String message = e.getMessage();
-        return message == null
-                ? e.getClass().getSimpleName()
-                : message.lines().findFirst().orElse(message);
     }
 }

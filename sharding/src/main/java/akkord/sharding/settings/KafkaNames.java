@@ -85,6 +85,10 @@ final class KafkaNames {
         if (Equivalents.NAMES.contains(name)) return;
         if (BrokerConfigSchema.key(name).isPresent()) put(ConfigUtil.joinPath(BrokerBlock.NAME, name), value);
         else if (KafkaOnlyKeys.has(name)) meaningless.add(name);
+        // such as a line of a key in PEM, whose padding is taken for the value
+        else if (BrokerBlock.text(value).matches("=*"))
+            remark.accept("an unknown name without a value" + KeyCheck.where(value)
+                    + " is left out; a value goes on in the next line only behind a backslash");
         else
             remark.accept("unknown setting " + name + KeyCheck.where(value) + " is left out"
                     + nearest(name).map(near -> "; did you mean " + near + "?").orElse(""));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsReaderTest {
 
@@ -170,6 +171,38 @@ class SettingsReaderTest {
     @Test
     void anIllFormedFileIsRefusedWithItsLine() {
         assertRefused("akkord {\n  node-id = [1\n}", "ill-formed configuration", "application.conf", "3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "broker { ssl.key.password \"hunter\" }",
+                "broker { ssl.key.password = a,hunter }",
+                "broker { ssl.key.password = a[hunter] }",
+                "broker { ssl.key.password = a${hunter} }",
+                "akkord.cluster.secret = [hunter]",
+                "akkord.security.first-user = \"admin:hunter\""
+            })
+    void aRefusalNamesTheLineOfASecretAndNeverTheSecret(String text) {
+        assertThatThrownBy(() -> SettingsReader.read(layers(text)))
+                .hasMessageContaining("application.conf: 1")
+                .hasMessageNotContaining("hunter")
+                .hasNoCause();
+    }
+
+    @Test
+    void aSecretOnTheCommandLineIsTextWhateverItBeginsWith() {
+        ConfigLayers layers = layers("", SettingOverride.property("broker.ssl.key.password", "[a]{"));
+        assertThat(SettingsReader.broker(layers).text("ssl.key.password")).isEqualTo("[a]{");
+    }
+
+    @Test
+    void theLinesOfAKeyThatLackTheirBackslashesAreNotRepeated() throws Exception {
+        Path properties =
+                Files.writeString(folder.resolve("server.properties"), "ssl.keystore.key=-\nhunter\nhunter2==");
+        assertThat(ConfigLayers.load(properties, List.of(), new Properties()).remarks())
+                .hasSize(2)
+                .noneMatch(remark -> remark.contains("hunter"));
     }
 
     @Test

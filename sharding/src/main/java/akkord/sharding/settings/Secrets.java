@@ -1,0 +1,43 @@
+package akkord.sharding.settings;
+
+import akkord.protocol.config.BrokerConfigSchema;
+import akkord.protocol.config.ConfigType;
+import com.typesafe.config.ConfigException;
+import java.util.Set;
+
+/** Keeps passwords and keys out of what is said about settings: standard error often ends in a log that many can read. */
+final class Secrets {
+
+    private static final Set<String> OWN = Set.of("akkord.cluster.secret", "akkord.security.first-user.password");
+
+    private Secrets() {}
+
+    /** @param path of the block {@code akkord}, or a name of Kafka's with or without {@code broker.} */
+    static boolean isOne(String path) {
+        String name = path.replace("\"", "").replaceFirst("^" + BrokerBlock.NAME + "\\.", "");
+        return OWN.contains(name)
+                || BrokerConfigSchema.key(name)
+                        .filter(key -> key.type() == ConfigType.PASSWORD)
+                        .isPresent();
+    }
+
+    /** Whether it is a secret, or a block with one. */
+    static boolean areIn(String path) {
+        return OWN.stream().anyMatch(secret -> (secret + ".").startsWith(path + "."));
+    }
+
+    /** The library quotes what it stumbles over, and cannot know whose value that is: of its exception only the place is kept. */
+    static SettingsException without(String what, ConfigException failure) {
+        if (failure instanceof ConfigException.IO) return new SettingsException(what + ": " + failure.getMessage());
+        String place = failure.origin() == null ? "" : failure.origin().description() + ": ";
+        return new SettingsException(what + ": " + place + advice(failure));
+    }
+
+    private static String advice(ConfigException failure) {
+        if (failure instanceof ConfigException.UnresolvedSubstitution)
+            return "what stands in ${...} is neither another setting nor a variable of the environment";
+        if (failure instanceof ConfigException.BadPath) return "this is no name of a setting: write NAME=VALUE";
+        return "expected NAME = VALUE here or just before, and all quotes and brackets closed;"
+                + " a value with signs such as : , @ $ [ needs double quotes, and in them \\\" and \\\\";
+    }
+}
