@@ -127,9 +127,9 @@ final class SecurityHandlers {
 
     /** What does not grow is taken even above the bound, which may have been lowered. */
     private Optional<Refusal> lackOfRoom(SecurityImage before, SecurityChange change) {
-        long bytes = before.whole().estimatedBytes();
+        long bytes = before.estimatedBytes();
         if (bytes + change.estimatedBytes() <= bytesMax
-                || before.with(change).whole().estimatedBytes() <= Math.max(bytes, bytesMax)) return Optional.empty();
+                || before.with(change).estimatedBytes() <= Math.max(bytes, bytesMax)) return Optional.empty();
         return Optional.of(new Refusal(
                 ErrorCode.POLICY_VIOLATION,
                 "users, ACLs and quotas would take more than " + bytesMax

@@ -2,37 +2,62 @@ package akkord.protocol.security;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All ACLs of a cluster, immutable. Finding those of a resource takes one lookup for each length that prefixes have. */
+/**
+ * All ACLs of a cluster, immutable. Finding those of a resource takes one lookup for each length that prefixes have. Neither that nor a
+ * change costs more where there are many others: both are done on threads that everybody waits for.
+ */
 public final class Acls {
-    public static final Acls NONE = new Acls(Map.of());
+    public static final Acls NONE =
+            new Acls(new Index<>(SharedMap.empty()), new Index<>(SharedMap.empty()), new TreeMap<>(), 0);
 
-    /** By pattern and principal: a topic with thousands of readers costs each of them no more than one with a single reader. */
-    private final Map<ResourcePattern, Map<String, List<Acl>>> byPattern;
+    private final Index<ResourcePattern, String> byPattern;
+    private final Index<String, ResourcePattern> byPrincipal;
 
-    private final int[] prefixLengths;
+    /** How many ACLs have a prefix of each length. */
+    private final SortedMap<Integer, Integer> prefixLengths;
 
-    private Acls(Map<ResourcePattern, Map<String, List<Acl>>> byPattern) {
+    private final long estimatedBytes;
+
+    private record Index<A, B>(SharedMap<A, SharedMap<B, List<Acl>>> rows) {
+        SharedMap<B, List<Acl>> row(A first) {
+            return rows.get(first, SharedMap.empty());
+        }
+
+        Stream<Acl> all(A first) {
+            return row(first).view().values().stream().flatMap(List::stream);
+        }
+
+        Index<A, B> with(A first, B second, List<Acl> acls) {
+            SharedMap<B, List<Acl>> row = row(first).with(second, acls.isEmpty() ? null : acls);
+            return new Index<>(rows.with(first, row.entries().isEmpty() ? null : row));
+        }
+    }
+
+    private Acls(
+            Index<ResourcePattern, String> byPattern,
+            Index<String, ResourcePattern> byPrincipal,
+            SortedMap<Integer, Integer> prefixLengths,
+            long estimatedBytes) {
         this.byPattern = byPattern;
-        this.prefixLengths = byPattern.keySet().stream()
-                .filter(ResourcePattern::prefixed)
-                .mapToInt(pattern -> pattern.name().length())
-                .distinct()
-                .sorted()
-                .toArray();
+        this.byPrincipal = byPrincipal;
+        this.prefixLengths = prefixLengths;
+        this.estimatedBytes = estimatedBytes;
     }
 
     public Stream<Acl> stream() {
-        return flat(byPattern.values());
+        return byPrincipal.rows().view().keySet().stream().flatMap(byPrincipal::all);
+    }
+
+    /** The sum of {@link Acl#estimatedBytes()}. */
+    public long estimatedBytes() {
+        return estimatedBytes;
     }
 
     public boolean contains(Acl acl) {
@@ -41,12 +66,17 @@ public final class Acls {
 
     /** With just that pattern and just that principal. */
     public List<Acl> of(ResourcePattern pattern, String principal) {
-        return byPattern.getOrDefault(pattern, Map.of()).getOrDefault(principal, List.of());
+        return byPattern.row(pattern).get(principal, List.of());
     }
 
     /** The patterns that have an ACL. */
     public Set<ResourcePattern> patterns() {
-        return Collections.unmodifiableSet(byPattern.keySet());
+        return byPattern.rows().view().keySet();
+    }
+
+    /** The patterns that have an ACL of just that principal. */
+    public Set<ResourcePattern> patterns(String principal) {
+        return byPrincipal.row(principal).view().keySet();
     }
 
     /** Those of {@link #patterns()} that cover the resource. */
@@ -55,7 +85,7 @@ public final class Acls {
         List<ResourcePattern> found = new ArrayList<>(2);
         addIfUsed(ResourcePattern.literal(resource.type(), name), found);
         addIfUsed(ResourcePattern.literal(resource.type(), ResourcePattern.WILDCARD), found);
-        for (int length : prefixLengths) {
+        for (int length : prefixLengths.keySet()) {
             if (length > name.length()) break;
             addIfUsed(ResourcePattern.prefix(resource.type(), name.substring(0, length)), found);
         }
@@ -63,49 +93,47 @@ public final class Acls {
     }
 
     private void addIfUsed(ResourcePattern pattern, List<ResourcePattern> found) {
-        if (byPattern.containsKey(pattern)) found.add(pattern);
+        if (byPattern.rows().entries().contains(pattern)) found.add(pattern);
     }
 
     public List<Acl> matching(AclFilter filter) {
-        ResourceType type = filter.type();
-        String name = filter.name();
-        Stream<Acl> candidates = type == null || name == null
-                ? stream()
-                : flat(patternsOf(new Resource(type, name)).stream()
-                        .distinct()
-                        .map(byPattern::get)
-                        .toList());
-        return candidates.filter(filter::matches).toList();
+        return candidates(filter.type(), filter.name(), filter.principal())
+                .filter(filter::matches)
+                .toList();
+    }
+
+    private Stream<Acl> candidates(@Nullable ResourceType type, @Nullable String name, @Nullable String principal) {
+        if (name == null) return principal == null ? stream() : byPrincipal.all(principal);
+        return (type == null ? Stream.of(ResourceType.values()) : Stream.of(type))
+                .flatMap(each -> patternsOf(new Resource(each, name)).stream().distinct())
+                .flatMap(pattern -> principal == null ? byPattern.all(pattern) : of(pattern, principal).stream());
     }
 
     public Acls with(Collection<Acl> added, Collection<Acl> removed) {
-        if (added.isEmpty() && removed.isEmpty()) return this;
-        Map<ResourcePattern, Set<Acl>> changed = new HashMap<>();
-        for (Acl acl : removed)
-            changed.computeIfAbsent(acl.pattern(), this::copyOf).remove(acl);
-        for (Acl acl : added)
-            changed.computeIfAbsent(acl.pattern(), this::copyOf).add(acl);
-        Map<ResourcePattern, Map<String, List<Acl>>> next = new HashMap<>(byPattern);
-        changed.forEach((pattern, acls) -> {
-            if (acls.isEmpty()) next.remove(pattern);
-            else
-                next.put(
-                        pattern,
-                        Map.copyOf(acls.stream()
-                                .collect(Collectors.groupingBy(Acl::principal, Collectors.toUnmodifiableList()))));
-        });
-        return new Acls(next);
+        Acls next = this;
+        for (Acl acl : removed) if (next.contains(acl)) next = next.with(acl, -1);
+        for (Acl acl : added) if (!next.contains(acl)) next = next.with(acl, 1);
+        return next;
     }
 
-    private Set<Acl> copyOf(ResourcePattern pattern) {
-        return flat(List.of(byPattern.getOrDefault(pattern, Map.of())))
-                .collect(Collectors.toCollection(LinkedHashSet::new));
-    }
-
-    private static Stream<Acl> flat(Collection<Map<String, List<Acl>>> patterns) {
-        return patterns.stream()
-                .flatMap(byPrincipal -> byPrincipal.values().stream())
-                .flatMap(List::stream);
+    /** @param more 1 adds it, -1 removes it */
+    private Acls with(Acl acl, int more) {
+        ResourcePattern pattern = acl.pattern();
+        List<Acl> changed = new ArrayList<>(of(pattern, acl.principal()));
+        if (more > 0) changed.add(acl);
+        else changed.remove(acl);
+        List<Acl> acls = List.copyOf(changed);
+        SortedMap<Integer, Integer> lengths = prefixLengths;
+        if (pattern.prefixed()) {
+            lengths = new TreeMap<>(prefixLengths);
+            if (lengths.merge(pattern.name().length(), more, Integer::sum) == 0)
+                lengths.remove(pattern.name().length());
+        }
+        return new Acls(
+                byPattern.with(pattern, acl.principal(), acls),
+                byPrincipal.with(acl.principal(), pattern, acls),
+                lengths,
+                estimatedBytes + more * acl.estimatedBytes());
     }
 
     @Override

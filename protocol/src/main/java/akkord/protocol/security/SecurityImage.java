@@ -42,6 +42,15 @@ public final class SecurityImage {
                 List.copyOf(users.values()), acls.stream().toList(), List.of(), List.copyOf(quotas.values()));
     }
 
+    /** Of {@link #whole()}, without going through the ACLs. */
+    public long estimatedBytes() {
+        return acls.estimatedBytes()
+                + users.values().stream().mapToLong(User::estimatedBytes).sum()
+                + quotas.values().stream()
+                        .mapToLong(ClientQuota::estimatedBytes)
+                        .sum();
+    }
+
     /** By name. */
     public Map<String, User> users() {
         return users;
