@@ -1,6 +1,7 @@
 package akkord.protocol.security;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A caller whom ACLs apply to, and the rules by which they do (those of Kafka's StandardAuthorizer, KIP-801). Pure, and may be
@@ -25,14 +26,26 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
         return allowed;
     }
 
-    /** Whether there can be a resource of the type on which it may (KIP-679). Looks at every pattern. */
+    /** Whether there can be a resource of the type on which it may (KIP-679). */
     public boolean mayOnAny(Operation operation, ResourceType type, Acls acls) {
         return may(operation, new Resource(type, UNNAMED), acls)
-                || acls.patterns().stream()
+                || Stream.concat(acls.patterns(principal).stream(), acls.patterns(Acl.EVERYBODY).stream())
                         .filter(pattern ->
                                 pattern.type() == type && has(Acl.Permission.ALLOW, operation, pattern, acls))
-                        .map(pattern -> pattern.prefixed() ? pattern.name() + UNNAMED : pattern.name())
-                        .anyMatch(name -> may(operation, new Resource(type, name), acls));
+                        .anyMatch(pattern -> may(operation, sample(pattern), acls));
+    }
+
+    /** Whether there can be none on which it may not. Looks at every pattern. */
+    public boolean mayOnAll(Operation operation, ResourceType type, Acls acls) {
+        return may(operation, new Resource(type, UNNAMED), acls)
+                && acls.patterns().stream()
+                        .filter(pattern -> pattern.type() == type)
+                        .allMatch(pattern -> may(operation, sample(pattern), acls));
+    }
+
+    /** A resource that the pattern covers, and no narrower one does. */
+    private static Resource sample(ResourcePattern pattern) {
+        return new Resource(pattern.type(), pattern.prefixed() ? pattern.name() + UNNAMED : pattern.name());
     }
 
     /** Its rights as long as the ACLs are these, without audit lines. */
@@ -46,6 +59,11 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
             @Override
             public boolean allowsAny(Operation operation, ResourceType type) {
                 return mayOnAny(operation, type, acls);
+            }
+
+            @Override
+            public boolean allowsAll(Operation operation, ResourceType type) {
+                return mayOnAll(operation, type, acls);
             }
 
             @Override

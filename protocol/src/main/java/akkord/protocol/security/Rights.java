@@ -24,6 +24,11 @@ public interface Rights {
         public boolean allowsAny(Operation operation, ResourceType type) {
             return true;
         }
+
+        @Override
+        public boolean allowsAll(Operation operation, ResourceType type) {
+            return true;
+        }
     };
 
     /** Without an audit line: to leave out of a list what the caller has not named. */
@@ -31,6 +36,9 @@ public interface Rights {
 
     /** Whether there can be a resource of the type on which the operation is allowed. */
     boolean allowsAny(Operation operation, ResourceType type);
+
+    /** Whether there can be no resource of the type on which it is refused. */
+    boolean allowsAll(Operation operation, ResourceType type);
 
     /** As {@link #allows}, with an audit line: for what the caller has asked to do. */
     default boolean authorize(Operation operation, Resource resource) {

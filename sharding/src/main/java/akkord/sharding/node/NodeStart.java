@@ -249,6 +249,7 @@ final class NodeStart {
         NodeImage self = process.withRecordsId(ofThisProcess.begin());
         MetadataImage image = steps.await("registering with the controller", control.register(self, data.clusterId()));
         data.joined(image.clusterId());
+        AclAuthorizer.warning(broker, image).ifPresent(LOG::warn);
         membership.takePart(self, control, partitions);
         LOG.debug("the node is registered with the controller");
         // not when the doors are open: logs may take long, and others may need this node to know where groups are

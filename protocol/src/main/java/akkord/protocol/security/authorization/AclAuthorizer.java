@@ -3,6 +3,7 @@ package akkord.protocol.security.authorization;
 import akkord.protocol.config.AllowedValues;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.security.AclSubject;
 import akkord.protocol.security.Acls;
 import akkord.protocol.security.Authorizer;
@@ -12,6 +13,7 @@ import akkord.protocol.security.Resource;
 import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,14 @@ public final class AclAuthorizer implements Authorizer {
 
     public static boolean isEnabledBy(BrokerSettings settings) {
         return !text(settings, "authorizer.class.name").isBlank();
+    }
+
+    /** A sentence for a node that lets everybody do everything in a cluster that is meant not to. */
+    public static Optional<String> warning(BrokerSettings settings, MetadataImage image) {
+        if (isEnabledBy(settings) || image.security().acls().patterns().isEmpty()) return Optional.empty();
+        return Optional.of(
+                "the cluster has ACLs, and this node does not enforce them: whoever comes in here may do everything,"
+                        + " also on the other nodes. Set authorizer.class.name on every node");
     }
 
     private static String text(BrokerSettings settings, String name) {
@@ -79,6 +89,11 @@ public final class AclAuthorizer implements Authorizer {
         @Override
         public boolean allowsAny(Operation operation, ResourceType type) {
             return subject == null || subject.mayOnAny(operation, type, acls.get());
+        }
+
+        @Override
+        public boolean allowsAll(Operation operation, ResourceType type) {
+            return subject == null || subject.mayOnAll(operation, type, acls.get());
         }
 
         @Override

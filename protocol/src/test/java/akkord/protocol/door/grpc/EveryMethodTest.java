@@ -13,6 +13,7 @@ import akkord.protocol.grpc.health.v1.HealthCheckResponse;
 import akkord.protocol.grpc.v1.ClusterEvent;
 import akkord.protocol.grpc.v1.ConsumeResponse;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
+import akkord.protocol.grpc.v1.ScrapeRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.Authorizer;
@@ -162,7 +163,7 @@ class EveryMethodTest {
             if (echoes.contains(name) || name.startsWith("Backups/")) continue;
             Set<String> names = LISTS.contains(name)
                     ? Set.of("name", "transactional_id")
-                    : Set.of("topic", "topics", "group", "groups");
+                    : Set.of("topic", "topics", "group", "groups", "failure", "obstacles");
             Message answer = ProtoMethods.filled(
                     method.getValue().getOutputType(), field -> names.contains(field) ? SECRET : "open");
             assertThat(String.valueOf(
@@ -170,6 +171,14 @@ class EveryMethodTest {
                     .as(name)
                     .doesNotContain(SECRET);
         }
+    }
+
+    @Test
+    void metricsAreNotForWhoIsDeniedOneTopicOrGroup() {
+        MethodRow row = MethodRights.rows().get("akkord.v1.Monitor/Scrape");
+        for (Resource denied : List.of(Resource.topic(SECRET), Resource.group(SECRET)))
+            assertThatThrownBy(() -> row.check().apply(allBut(denied::equals), ScrapeRequest.getDefaultInstance()))
+                    .isInstanceOf(RefusedException.class);
     }
 
     @Test
@@ -218,6 +227,11 @@ class EveryMethodTest {
             @Override
             public boolean allowsAny(Operation operation, ResourceType type) {
                 return true;
+            }
+
+            @Override
+            public boolean allowsAll(Operation operation, ResourceType type) {
+                return allows(operation, new Resource(type, SECRET));
             }
         };
     }

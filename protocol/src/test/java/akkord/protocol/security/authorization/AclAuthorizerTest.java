@@ -58,6 +58,22 @@ class AclAuthorizerTest {
     }
 
     @Test
+    void allTopicsAreAllowedByTheWildcardAloneAndOnlyWithoutADenial() {
+        Rights alice = alice("127.0.0.1");
+        add(ResourcePattern.prefix(ResourceType.TOPIC, "*"), Acl.Permission.ALLOW);
+        assertThat(alice.allowsAll(READ, ResourceType.TOPIC)).isFalse();
+        add(ResourcePattern.literal(ResourceType.TOPIC, "*"), Acl.Permission.ALLOW);
+        add(ResourcePattern.prefix(ResourceType.GROUP, "pay"), Acl.Permission.DENY);
+        assertThat(alice.allowsAll(READ, ResourceType.TOPIC)).isTrue();
+        add(ResourcePattern.prefix(ResourceType.TOPIC, "pay"), Acl.Permission.DENY);
+        assertThat(alice.allowsAll(READ, ResourceType.TOPIC)).isFalse();
+    }
+
+    private void add(ResourcePattern pattern, Acl.Permission permission) {
+        acls = acls.with(List.of(new Acl(pattern, "User:alice", "*", READ, permission)), List.of());
+    }
+
+    @Test
     void rightsThatAreKeptFollowTheAcls() {
         allowFrom("*");
         Rights kept = alice("127.0.0.1");

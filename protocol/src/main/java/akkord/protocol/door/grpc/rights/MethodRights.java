@@ -134,7 +134,7 @@ public final class MethodRights {
             row("Backups/RestoreSettings").needsOnCluster(ALTER),
             // metrics
             row("Monitor/Scrape").checks(MonitorRights::scrape),
-            row("Monitor/MeasureNodes").needsOnCluster(DESCRIBE),
+            row("Monitor/MeasureNodes").needsOnCluster(DESCRIBE).shows(MonitorRights::nodes),
             row("Monitor/MeasureTopics").checks(MonitorRights::namedTopic).shows(MonitorRights::topics),
             row("Monitor/MeasureGroups").checks(MonitorRights::namedGroup).shows(MonitorRights::groups),
             row("Monitor/MeasurePositions").openTo(Audience.NODES),

@@ -1,8 +1,10 @@
 package akkord.protocol.door.grpc.rights;
 
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.GroupLag;
 import akkord.protocol.grpc.v1.MeasureGroupsRequest;
 import akkord.protocol.grpc.v1.MeasureGroupsResponse;
+import akkord.protocol.grpc.v1.MeasureNodesResponse;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsResponse;
 import akkord.protocol.grpc.v1.ScrapeRequest;
@@ -10,6 +12,7 @@ import akkord.protocol.grpc.v1.TopicLag;
 import akkord.protocol.grpc.v1.TopicUsage;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
 import java.util.List;
 
@@ -22,6 +25,19 @@ final class MonitorRights {
     static void scrape(Rights rights, ScrapeRequest request) {
         for (Resource all : List.of(Resource.CLUSTER, Resource.topic("*"), Resource.group("*")))
             rights.require(Operation.DESCRIBE, all);
+        for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP))
+            if (!rights.allowsAll(Operation.DESCRIBE, type))
+                throw new RefusedException(
+                        type.error(),
+                        "not authorized: metrics name every topic and group, and ACLs keep some of them from this user");
+    }
+
+    static MeasureNodesResponse nodes(Rights rights, MeasureNodesResponse all) {
+        var visible = all.toBuilder();
+        for (var node : visible.getNodesBuilderList())
+            for (var folder : node.getFoldersBuilderList())
+                folder.setFailure(VisibleParts.sentence(rights, folder.getFailure()));
+        return visible.build();
     }
 
     static void namedTopic(Rights rights, MeasureTopicsRequest request) {

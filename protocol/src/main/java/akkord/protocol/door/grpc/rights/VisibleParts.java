@@ -158,9 +158,7 @@ final class VisibleParts {
         for (var folder : visible.getFoldersBuilderList()) {
             var replicas = seen(rights, ResourceType.TOPIC, folder.getReplicasList(), FolderReplica::getTopic);
             folder.clearReplicas().addAllReplicas(replicas);
-            // it may name a partition's file
-            if (!folder.getFailure().isEmpty() && !VisibleEvents.mayRead(rights, folder.getFailure()))
-                folder.setFailure(HIDDEN);
+            folder.setFailure(sentence(rights, folder.getFailure()));
         }
         return visible.build();
     }
@@ -171,9 +169,14 @@ final class VisibleParts {
                 .addAllMoves(seen(rights, ResourceType.TOPIC, whole.getMovesList(), BalanceMove::getTopic))
                 .clearObstacles()
                 .addAllObstacles(whole.getObstaclesList().stream()
-                        .map(sentence -> VisibleEvents.mayRead(rights, sentence) ? sentence : HIDDEN)
+                        .map(obstacle -> sentence(rights, obstacle))
                         .toList())
                 .build();
+    }
+
+    /** It may name any topic, or a partition's file. */
+    static String sentence(Rights rights, String text) {
+        return text.isEmpty() || VisibleEvents.mayRead(rights, text) ? text : HIDDEN;
     }
 
     private static <T> List<T> seen(Rights rights, ResourceType type, List<T> all, Function<T, String> name) {
