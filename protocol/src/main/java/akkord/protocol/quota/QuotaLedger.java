@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ public final class QuotaLedger {
     private final LongSupplier clockNanos;
     private final Supplier<ConcurrentMap<Account, TokenBucket>> buckets;
     private final TokenBucket allConnections;
+    private final Semaphore waitingRoom;
     private final long windowNanos;
     private final double burstSeconds;
     private final double mutationBurstSeconds;
@@ -57,6 +59,7 @@ public final class QuotaLedger {
         burstSeconds = (double) windowSeconds * Math.max(1, broker.integer("quota.window.num") - 1);
         mutationBurstSeconds = (double) broker.integer("controller.quota.window.size.seconds")
                 * broker.integer("controller.quota.window.num");
+        waitingRoom = new Semaphore((int) Math.min(Integer.MAX_VALUE, memoryBytesMax));
         allConnections = new TokenBucket(windowSeconds, clockNanos.getAsLong());
         buckets = Suppliers.memoize(() -> CacheBuilder.newBuilder()
                 .maximumWeight(memoryBytesMax)
@@ -121,6 +124,11 @@ public final class QuotaLedger {
         if (share == null) return OptionalLong.of(0);
         long now = clockNanos.getAsLong();
         return bucket(QuotaKind.CONNECTION_CREATION_RATE, share, now).useWithin(windowNanos, 1, share.limit(), now);
+    }
+
+    /** A permit for each byte of the requests that wait out a pause in memory. */
+    public Semaphore waitingRoom() {
+        return waitingRoom;
     }
 
     public PartitionCounts partitionCounts() {

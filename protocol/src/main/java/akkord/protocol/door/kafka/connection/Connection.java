@@ -150,12 +150,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         call.throttle(throttled);
         calls.add(call);
         services.counters().requests().increment();
-        long holdNanos = throttled == null ? 0 : throttled.holdNanos(decoded.body());
-        if (holdNanos == 0) dispatch(kind, call, decoded);
-        else {
-            call.onHurry(mute::lift);
-            mute.hold(holdNanos, () -> dispatch(kind, call, decoded));
-        }
+        if (throttled == null) dispatch(kind, call, decoded);
+        else throttled.whenDue(decoded.body(), mute, () -> dispatch(kind, call, decoded));
     }
 
     private void dispatch(RequestRow kind, Call call, RequestDecoder.Decoded decoded) {

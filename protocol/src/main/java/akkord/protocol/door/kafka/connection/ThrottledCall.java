@@ -50,11 +50,25 @@ final class ThrottledCall {
         return exempt ? null : new ThrottledCall(quotas, call);
     }
 
+    /** Has {@code dispatch} run now, or after the request's wait if there is memory for that. Event loop only. */
+    void whenDue(ApiMessage request, Mute mute, Runnable dispatch) {
+        long nanos = holdNanos(request);
+        if (nanos == 0 || !quotas.waitingRoom().tryAcquire(call.frameBytes())) {
+            dispatch.run();
+            return;
+        }
+        call.onHurry(mute::lift);
+        mute.hold(nanos, () -> {
+            quotas.waitingRoom().release(call.frameBytes());
+            dispatch.run();
+        });
+    }
+
     /**
      * How long the request waits before it is handled. Records cannot be sent back without harm to their order, so those of a new
      * connection wait out the pause: at most half of the client's time-out, after which it would send them again.
      */
-    long holdNanos(ApiMessage request) {
+    private long holdNanos(ApiMessage request) {
         if (!(request instanceof ProduceRequestData produce) || !isFirst(HAS_PRODUCED)) return 0;
         return Math.min(
                 quotas.use(caller, clientId, QuotaKind.PRODUCER_BYTE_RATE, 0),
