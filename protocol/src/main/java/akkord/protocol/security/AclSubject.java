@@ -20,8 +20,10 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
         if (patterns.isEmpty()) return allowedWithoutAcls;
         boolean allowed = false;
         for (ResourcePattern pattern : patterns) {
-            if (has(Acl.Permission.DENY, operation, pattern, acls)) return false;
-            allowed = allowed || has(Acl.Permission.ALLOW, operation, pattern, acls);
+            List<Acl> own = acls.of(pattern, principal);
+            List<Acl> ofAll = acls.of(pattern, Acl.EVERYBODY);
+            if (has(Acl.Permission.DENY, operation, own, ofAll)) return false;
+            allowed = allowed || has(Acl.Permission.ALLOW, operation, own, ofAll);
         }
         return allowed;
     }
@@ -30,8 +32,7 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
     public boolean mayOnAny(Operation operation, ResourceType type, Acls acls) {
         return may(operation, new Resource(type, UNNAMED), acls)
                 || Stream.concat(acls.patterns(principal).stream(), acls.patterns(Acl.EVERYBODY).stream())
-                        .filter(pattern ->
-                                pattern.type() == type && has(Acl.Permission.ALLOW, operation, pattern, acls))
+                        .filter(pattern -> pattern.type() == type)
                         .anyMatch(pattern -> may(operation, sample(pattern), acls));
     }
 
@@ -73,9 +74,8 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
         };
     }
 
-    private boolean has(Acl.Permission permission, Operation operation, ResourcePattern pattern, Acls acls) {
-        return has(permission, operation, acls.of(pattern, principal))
-                || has(permission, operation, acls.of(pattern, Acl.EVERYBODY));
+    private boolean has(Acl.Permission permission, Operation operation, List<Acl> own, List<Acl> ofAll) {
+        return has(permission, operation, own) || has(permission, operation, ofAll);
     }
 
     private boolean has(Acl.Permission permission, Operation operation, List<Acl> acls) {
