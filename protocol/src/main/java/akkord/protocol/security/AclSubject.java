@@ -1,6 +1,7 @@
 package akkord.protocol.security;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A caller whom ACLs apply to, and the rules by which they do (those of Kafka's StandardAuthorizer, KIP-801). Pure, and may be
@@ -19,20 +20,33 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
         if (patterns.isEmpty()) return allowedWithoutAcls;
         boolean allowed = false;
         for (ResourcePattern pattern : patterns) {
-            if (has(Acl.Permission.DENY, operation, pattern, acls)) return false;
-            allowed = allowed || has(Acl.Permission.ALLOW, operation, pattern, acls);
+            List<Acl> own = acls.of(pattern, principal);
+            List<Acl> ofAll = acls.of(pattern, Acl.EVERYBODY);
+            if (has(Acl.Permission.DENY, operation, own, ofAll)) return false;
+            allowed = allowed || has(Acl.Permission.ALLOW, operation, own, ofAll);
         }
         return allowed;
     }
 
-    /** Whether there can be a resource of the type on which it may (KIP-679). Looks at every pattern. */
+    /** Whether there can be a resource of the type on which it may (KIP-679). */
     public boolean mayOnAny(Operation operation, ResourceType type, Acls acls) {
         return may(operation, new Resource(type, UNNAMED), acls)
-                || acls.patterns().stream()
-                        .filter(pattern ->
-                                pattern.type() == type && has(Acl.Permission.ALLOW, operation, pattern, acls))
-                        .map(pattern -> pattern.prefixed() ? pattern.name() + UNNAMED : pattern.name())
-                        .anyMatch(name -> may(operation, new Resource(type, name), acls));
+                || Stream.concat(acls.patterns(principal).stream(), acls.patterns(Acl.EVERYBODY).stream())
+                        .filter(pattern -> pattern.type() == type)
+                        .anyMatch(pattern -> may(operation, sample(pattern), acls));
+    }
+
+    /** Whether there can be none on which it may not. Looks at every pattern. */
+    public boolean mayOnAll(Operation operation, ResourceType type, Acls acls) {
+        return may(operation, new Resource(type, UNNAMED), acls)
+                && acls.patterns().stream()
+                        .filter(pattern -> pattern.type() == type)
+                        .allMatch(pattern -> may(operation, sample(pattern), acls));
+    }
+
+    /** A resource that the pattern covers, and no narrower one does. */
+    private static Resource sample(ResourcePattern pattern) {
+        return new Resource(pattern.type(), pattern.prefixed() ? pattern.name() + UNNAMED : pattern.name());
     }
 
     /** Its rights as long as the ACLs are these, without audit lines. */
@@ -49,15 +63,19 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
             }
 
             @Override
+            public boolean allowsAll(Operation operation, ResourceType type) {
+                return mayOnAll(operation, type, acls);
+            }
+
+            @Override
             public AclSubject subject() {
                 return AclSubject.this;
             }
         };
     }
 
-    private boolean has(Acl.Permission permission, Operation operation, ResourcePattern pattern, Acls acls) {
-        return has(permission, operation, acls.of(pattern, principal))
-                || has(permission, operation, acls.of(pattern, Acl.EVERYBODY));
+    private boolean has(Acl.Permission permission, Operation operation, List<Acl> own, List<Acl> ofAll) {
+        return has(permission, operation, own) || has(permission, operation, ofAll);
     }
 
     private boolean has(Acl.Permission permission, Operation operation, List<Acl> acls) {
