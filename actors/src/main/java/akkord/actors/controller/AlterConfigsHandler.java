@@ -58,6 +58,14 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         return node == null ? null : Integer.toString(node);
     }
 
+    /** Of a dynamic setting of nodes that 0.1.0 does not know: such a node fails on metadata that has it. */
+    private static Optional<Feature> featureOf(String setting) {
+        if (BrokerBalanceKeys.has(setting)) return Optional.of(Feature.BALANCE);
+        if (setting.startsWith("group.streams.")) return Optional.of(Feature.STREAMS_GROUPS);
+        if (setting.startsWith("replica.alter.log.dirs.")) return Optional.of(Feature.FOLDER_THROTTLE);
+        return Optional.empty();
+    }
+
     private static void refuseIfInvalid(Optional<Refusal> refusal) {
         refusal.ifPresent(why -> {
             throw new RefusedException(why);
@@ -112,9 +120,10 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> present = state.nodeConfig().getOrDefault(node, Map.of());
             Map<String, String> settings = nodeEdit.apply(present, change);
             refuseIfInvalid(BrokerConfigSchema.validateDynamic(settings));
+            refuseIfInvalid(rules.settings().validateBounds(settings));
             if (node != ALL_NODES) refuseIfInvalid(BrokerBalanceKeys.validateForOneNode(settings.keySet()));
-            if (settings.keySet().stream().anyMatch(BrokerBalanceKeys::has))
-                refuseIfInvalid(Feature.BALANCE.refusalAt(state.featureLevel()));
+            for (String name : settings.keySet())
+                refuseIfInvalid(featureOf(name).flatMap(feature -> feature.refusalAt(state.featureLevel())));
             if (!settings.equals(present)) nodes.put(node, settings);
         }
 

@@ -3,7 +3,12 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Fixtures.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.config.BrokerConfigSchema;
+import akkord.protocol.config.ConfigKey;
+import akkord.protocol.controller.ControllerCommand.ConfigChange;
+import akkord.protocol.controller.ControllerCommand.ConfigOp;
 import akkord.protocol.controller.ControllerCommand.RaiseFeatureLevel;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.FeatureLevel;
@@ -11,6 +16,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FeatureLevelTest {
@@ -48,6 +54,35 @@ class FeatureLevelTest {
         assertThat(raise(2)).isNull();
         assertThat(cluster.image.featureLevel()).isEqualTo(2);
         assertThat(cluster.image.allows(Feature.SECURITY)).isFalse();
+    }
+
+    @Test
+    void nodesGetNoSettingThatTheReleaseDoesNotKnowBeforeTheUpgrade() {
+        givenARolledCluster();
+        assertThat(refusedSettingsOfNodes())
+                .contains("replica.alter.log.dirs.io.max.bytes.per.second", "group.streams.assignment.interval.ms");
+        assertThat(changeable().count() - refusedSettingsOfNodes().size())
+                .as("those that 0.1.0 knows; a new one needs a feature")
+                .isEqualTo(49);
+        raise(FeatureLevel.NEWEST);
+        assertThat(refusedSettingsOfNodes()).isEmpty();
+    }
+
+    private static Stream<ConfigKey> changeable() {
+        return BrokerConfigSchema.keys().stream().filter(ConfigKey::dynamic);
+    }
+
+    private List<String> refusedSettingsOfNodes() {
+        return changeable()
+                .filter(key -> {
+                    ConfigOp set = new ConfigOp(key.name(), ConfigOp.Kind.SET, key.defaultText());
+                    Refusal why = cluster.alter(new ConfigChange(null, -1, true, List.of(set)))
+                            .get(0)
+                            .why();
+                    return why != null && why.code() == ErrorCode.UNSUPPORTED_VERSION;
+                })
+                .map(ConfigKey::name)
+                .toList();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package akkord.protocol.config;
 
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import com.typesafe.config.Config;
 import java.util.HashMap;
@@ -39,11 +40,23 @@ public final class BrokerSettings {
         return new BrokerSettings(settings);
     }
 
-    /** These settings with dynamic ones, valid by {@link BrokerConfigSchema#validateDynamic}, over them. */
+    /**
+     * These settings with dynamic ones, valid by {@link BrokerConfigSchema#validateDynamic}, over them. It never refuses, since a node
+     * must follow the metadata whatever its own file says: a value beyond this node's bounds counts as the bound.
+     */
     public BrokerSettings with(Map<String, String> dynamic) {
         Map<String, String> merged = new HashMap<>(set);
+        dynamic.forEach((name, value) -> merged.put(name, GroupBounds.clampedOfNode(name, value, this)));
+        return new BrokerSettings(merged);
+    }
+
+    /** Why these dynamic settings, each of which is right for itself, do not fit this node's bounds: INVALID_CONFIG. */
+    public Optional<Refusal> validateBounds(Map<String, String> dynamic) {
+        Map<String, String> merged = new HashMap<>(set);
         merged.putAll(dynamic);
-        return of(merged);
+        return GroupBounds.problems(merged).stream()
+                .findFirst()
+                .map(sentence -> new Refusal(ErrorCode.INVALID_CONFIG, sentence));
     }
 
     public int numPartitions() {

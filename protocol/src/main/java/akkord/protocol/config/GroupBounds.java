@@ -99,6 +99,15 @@ final class GroupBounds {
         return isBound(least) ? Math.max(node.integer(least), clamped) : clamped;
     }
 
+    /** As {@link #clamped}, of any setting of a node. */
+    static String clampedOfNode(String name, String text, BrokerSettings node) {
+        for (String kind : KINDS)
+            for (String what : BOUNDED.getOrDefault(kind, List.of()))
+                if (name.equals("group." + kind + "." + what))
+                    return Integer.toString(clamped(kind + "." + what, Integer.parseInt(text.trim()), node));
+        return text;
+    }
+
     /** What a count is bounded by is not called one again: {@code num.standby.replicas} by {@code max.standby.replicas}. */
     private static String bound(String kind, String which, String what) {
         String bounded = what.startsWith(COUNT) ? what.substring(COUNT.length()) : what;

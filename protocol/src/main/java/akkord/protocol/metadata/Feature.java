@@ -14,6 +14,7 @@ public enum Feature {
     TRANSACTIONS(2, "transactions"),
     STREAMS_GROUPS(2, "groups of Kafka Streams' protocol"),
     COMPACTION(2, "compaction"),
+    FOLDER_THROTTLE(2, "a limit on moves between data folders"),
 
     SECURITY(3, "users, ACLs and quotas"),
     BALANCE(3, "balancing and draining nodes");

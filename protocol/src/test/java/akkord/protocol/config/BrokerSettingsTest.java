@@ -119,6 +119,15 @@ class BrokerSettingsTest {
                 .isEqualTo(2097152);
     }
 
+    @Test
+    void aDynamicSettingBeyondTheNodesBoundsIsRefusedAndWhereItIsStoredCountsAsTheBound() {
+        String name = "group.streams.assignment.interval.ms";
+        Map<String, String> dynamic = Map.of(name, "20000");
+        assertThat(BrokerSettings.DEFAULTS.validateBounds(dynamic))
+                .hasValueSatisfying(refusal -> assertThat(refusal.message()).contains(name + " is 20000"));
+        assertThat(BrokerSettings.DEFAULTS.with(dynamic).integer(name)).isEqualTo(15000);
+    }
+
     private static BrokerSettings read(String block) {
         return BrokerSettings.from(ConfigFactory.parseString("broker { " + block.replace(", ", "\n") + " }")
                 .withFallback(ConfigFactory.parseResources("reference.conf"))
