@@ -1,6 +1,7 @@
 package akkord.sharding;
 
 import akkord.protocol.config.BrokerSettings;
+import akkord.sharding.data.DataFolder;
 import akkord.sharding.data.DataFolderException;
 import akkord.sharding.node.LastingNode;
 import akkord.sharding.node.LogLevels;
@@ -92,6 +93,7 @@ public final class StartCommand implements Callable<Integer> {
             BrokerSettings broker = SettingsReader.broker(layers);
             LogLevels.apply(settings.logLevel());
             SettingsReader.withoutEffect(layers).forEach(LoggerFactory.getLogger(StartCommand.class)::warn);
+            DataFolder.checkNotLeftBehind(Path.of(layers.folderWithoutLogDirs()), settings.dataFolder());
             LastingNode node = LastingNode.start(settings, broker, layers.effective(), System.out::println);
             stop.running(node);
             System.out.println(node.readyLine(sinceStart()));

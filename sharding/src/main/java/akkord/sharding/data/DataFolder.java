@@ -1,5 +1,6 @@
 package akkord.sharding.data;
 
+import akkord.protocol.metadata.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,27 @@ public final class DataFolder implements AutoCloseable {
             close(lock);
             throw e;
         }
+    }
+
+    /**
+     * A node of 0.1.0 must not begin anew, without its topics, because {@code log.dirs} has come to count.
+     *
+     * @param former the folder that 0.1.0 uses with the same settings
+     * @throws DataFolderException that one holds a node from before the upgrade, and {@code named} holds none
+     */
+    public static void checkNotLeftBehind(Path former, Path named) {
+        if (Identity.isIn(named) || !Identity.isIn(former)) return;
+        Path left = former.toAbsolutePath().normalize();
+        try {
+            Identity identity = Identity.read(left);
+            if (identity == null || identity.format() > FeatureLevel.FIRST || isUnused(left, identity)) return;
+        } catch (IOException e) {
+            throw new DataFolderException("cannot read the data folder " + left + ": " + reason(e), e);
+        }
+        throw new DataFolderException("log.dirs names " + named + ", but 0.1.0 did not read that setting and has kept"
+                + " its data in " + left
+                + ": remove log.dirs or move that folder there; or begin a new node with --data "
+                + named);
     }
 
     /** A start that was refused has left nothing but its node's number, which must not bind the next one. */

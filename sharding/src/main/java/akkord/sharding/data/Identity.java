@@ -23,6 +23,10 @@ record Identity(
         this(nodeId, clusterId, folderId, FeatureLevel.FIRST);
     }
 
+    static boolean isIn(Path folder) {
+        return Files.exists(folder.resolve(FILE));
+    }
+
     /** Null when the folder has none yet. @throws DataFolderException it cannot be understood */
     static @Nullable Identity read(Path folder) throws IOException {
         Path file = folder.resolve(FILE);

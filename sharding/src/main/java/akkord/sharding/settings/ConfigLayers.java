@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param effective all layers, resolved
  * @param reference the defaults alone, resolved; they name the known keys and their types
  * @param remarks on what was set and is left out, a sentence each
+ * @param folderWithoutLogDirs the data folder that these settings name for 0.1.0, which did not read Kafka's {@code log.dirs}
  */
-public record ConfigLayers(Config given, Config effective, Config reference, List<String> remarks) {
+public record ConfigLayers(
+        Config given, Config effective, Config reference, List<String> remarks, String folderWithoutLogDirs) {
 
     private static final List<String> PASSED_ON_BLOCKS = List.of("akka", "akkord", "broker", "ssl-config");
 
@@ -48,11 +50,25 @@ public record ConfigLayers(Config given, Config effective, Config reference, Lis
         try {
             Config everything = properties.withFallback(fromFile).withFallback(defaults);
             Config flags = placed(properties, ConfigFactory.empty(), reference, remarks);
-            Config given = InterBrokerAddress.merged(
-                    flags, placed(fromFile.resolveWith(everything), flags, reference, remarks));
-            return new ConfigLayers(given, given.withFallback(defaults).resolve(), reference, List.copyOf(remarks));
+            Config resolved = fromFile.resolveWith(everything);
+            Config given = InterBrokerAddress.merged(flags, placed(resolved, flags, reference, remarks));
+            return new ConfigLayers(
+                    given,
+                    given.withFallback(defaults).resolve(),
+                    reference,
+                    List.copyOf(remarks),
+                    dataFolder(properties.withFallback(resolved).withFallback(reference)));
         } catch (ConfigException e) {
             throw new SettingsException("cannot use the configuration: " + sentence(e), e);
+        }
+    }
+
+    /** Empty where it is no text, which the check of the keys tells. */
+    private static String dataFolder(Config layers) {
+        try {
+            return layers.getString("akkord.data-folder").strip();
+        } catch (ConfigException illTyped) {
+            return "";
         }
     }
 

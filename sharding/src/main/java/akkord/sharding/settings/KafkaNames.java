@@ -57,8 +57,8 @@ final class KafkaNames {
             if (OWN_BLOCKS.contains(name.toLowerCase(Locale.ROOT)))
                 throw new SettingsException("unknown block " + name + KeyCheck.where(root.getValue())
                         + "; did you mean " + name.toLowerCase(Locale.ROOT) + "?");
+            // it stays where it is, too: Akka's settings may name a block of the operator's, such as a dispatcher
             collect(name, root.getValue(), found);
-            placed = placed.withoutPath(ConfigUtil.joinPath(name));
         }
         if (placed.root().get(BrokerBlock.NAME) instanceof ConfigObject block)
             block.forEach((name, value) -> {
@@ -86,7 +86,7 @@ final class KafkaNames {
         if (BrokerConfigSchema.key(name).isPresent()) put(ConfigUtil.joinPath(BrokerBlock.NAME, name), value);
         else if (KafkaOnlyKeys.has(name)) meaningless.add(name);
         else
-            remark.accept("unknown setting " + name + KeyCheck.where(value) + " is left out"
+            remark.accept("unknown setting " + name + KeyCheck.where(value) + " is none of Akkord's"
                     + nearest(name).map(near -> "; did you mean " + near + "?").orElse(""));
     }
 

@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -175,9 +176,10 @@ public final class SettingsReader {
                 .toList();
     }
 
-    /** A shell replaces ~ at the beginning of a word only, and in a file nobody does. */
+    /** A shell replaces ~ at the beginning of a word only, and in a file nobody does. 0.1.0 made a folder of that name, which stays in use. */
     private static String inHome(String path) {
-        return path.equals("~") || path.startsWith("~/") ? System.getProperty("user.home") + path.substring(1) : path;
+        boolean meansHome = (path.equals("~") || path.startsWith("~/")) && !Files.isDirectory(Path.of(path));
+        return meansHome ? System.getProperty("user.home") + path.substring(1) : path;
     }
 
     private <T> List<T> each(String key, Function<String, T> read) {

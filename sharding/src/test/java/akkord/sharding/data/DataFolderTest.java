@@ -32,6 +32,23 @@ class DataFolderTest {
     }
 
     @Test
+    void aFolderFromBeforeTheUpgradeIsNotLeftForAnEmptyOne() {
+        Path former = temp.resolve("data");
+        Path named = temp.resolve("kafka-logs");
+        DataFolder.checkNotLeftBehind(former, named);
+        try (DataFolder folder = DataFolder.open(former, 1)) {
+            folder.joined("alpha");
+            DataFolder.checkNotLeftBehind(former, former);
+            assertThatThrownBy(() -> DataFolder.checkNotLeftBehind(former, named))
+                    .isInstanceOf(DataFolderException.class)
+                    .hasMessageContaining("has kept its data in " + former);
+
+            folder.needs(2);
+            DataFolder.checkNotLeftBehind(former, named);
+        }
+    }
+
+    @Test
     void aFolderInUseIsRefusedAndNamesTheProcess() {
         try (DataFolder folder = DataFolder.open(temp, 1)) {
             assertThatThrownBy(() -> DataFolder.open(temp, 1))

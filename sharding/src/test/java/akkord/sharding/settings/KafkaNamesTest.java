@@ -46,6 +46,7 @@ class KafkaNamesTest {
         assertThat(settings.kafkaPort()).isEqualTo(9095);
         assertThat(settings.advertisedHost()).isEqualTo("broker-7.example");
         assertThat(settings.dataFolder()).isEqualTo(Path.of("/var/lib/kafka"));
+        assertThat(layers.folderWithoutLogDirs()).isEqualTo("data");
         assertThat(SettingsReader.broker(layers).numPartitions()).isEqualTo(6);
         assertThat(SettingsReader.broker(layers).integer("max.connections")).isEqualTo(10);
         assertThat(SettingsReader.broker(layers).integer("max.connections.per.ip"))
@@ -105,6 +106,24 @@ class KafkaNamesTest {
                 .isEqualTo(Path.of(System.getProperty("user.home"), "akkord"));
         assertThat(layers.effective().getDuration("akkord.stop.close-timeout")).hasMinutes(2);
         assertThat(layers.effective().getBytes("akkord.grpc.max-message-size")).isEqualTo(1 << 20);
+    }
+
+    @Test
+    void aFolderThatIsReallyCalledTildeStaysInUse() throws IOException {
+        Path literal = Files.createDirectories(Path.of("~", "made by the release"));
+        try {
+            ConfigLayers layers = file("application.conf", "akkord.data-folder = \"~/made by the release\"");
+            assertThat(SettingsReader.read(layers).dataFolder()).isEqualTo(literal.toAbsolutePath());
+        } finally {
+            Files.delete(literal);
+            Files.delete(literal.getParent());
+        }
+    }
+
+    @Test
+    void aBlockOfTheOperatorsOwnReachesAkka() throws IOException {
+        ConfigLayers layers = file("application.conf", "my-dispatcher.type = PinnedDispatcher");
+        assertThat(layers.effective().getString("my-dispatcher.type")).isEqualTo("PinnedDispatcher");
     }
 
     @Test
