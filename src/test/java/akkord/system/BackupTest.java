@@ -3,14 +3,18 @@ package akkord.system;
 import static akkord.system.ClusterContents.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.protocol.grpc.v1.BackupContents;
 import akkord.sharding.backup.Backup;
 import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.BackupListener;
+import akkord.sharding.backup.Restore;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -195,6 +199,52 @@ class BackupTest {
         assertThat(cluster.committed("")).containsEntry(partition, new OffsetAndMetadata(2));
     }
 
+    @Test
+    void noLimitOfATopicRefusesOrDeletesWhatIsRestored() throws Exception {
+        writeLongLines("narrow");
+        node.run("backup", folder.toString(), "--topic=narrow").succeeded();
+        node.run("topic", "delete", "narrow").succeeded();
+        Map<String, String> limits = Map.of(
+                "max.message.bytes", "100",
+                "retention.bytes", "1000000",
+                "akkord.topic.retention.bytes", "1000000",
+                "message.timestamp.before.max.ms", "1");
+        BackupFolder files = new BackupFolder(folder);
+        BackupContents.Builder contents = files.verified(Set.of()).toBuilder();
+        contents.getTopicsBuilder(0).putAllConfig(limits);
+
+        try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE)) {
+            new Restore(client, files, contents.build()).run(listener(new ArrayList<>(), () -> {
+                assertThat(node.run("topic", "describe", "narrow").succeeded().out())
+                        .doesNotContain("1000000");
+                // as after a kill at this moment
+                node.run("restore", folder.toString()).refused("restore of narrow has not finished");
+            }));
+        }
+
+        assertThat(cluster.values("narrow")).hasSize(3);
+        assertThat(cluster.config(ConfigResource.Type.TOPIC, "narrow"))
+                .containsAllEntriesOf(limits)
+                .doesNotContainKey("cleanup.policy");
+    }
+
+    @Test
+    void settingsOfAGroupThatTheClusterRefusesEndARestoreBeforeItMakesATopic() throws Exception {
+        writeLongLines("bounded");
+        node.run("backup", folder.toString(), "--topic=bounded").succeeded();
+        node.run("topic", "delete", "bounded").succeeded();
+        BackupFolder files = new BackupFolder(folder);
+        BackupContents.Builder contents = files.verified(Set.of()).toBuilder();
+        contents.addGroupsBuilder().setName("hasty").putConfig("consumer.session.timeout.ms", "1");
+
+        try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE)) {
+            Restore restore = new Restore(client, files, contents.build());
+            assertThatThrownBy(() -> restore.run(listener(new ArrayList<>(), () -> {})))
+                    .hasMessageContaining("consumer.session.timeout.ms");
+        }
+        assertThat(cluster.admin.listTopics().names().get()).doesNotContain("bounded");
+    }
+
     /** Each takes a read of its own. */
     private static void writeLongLines(String topic) throws Exception {
         cluster.create(topic, 1, Map.of());
@@ -205,7 +255,15 @@ class BackupTest {
     /** @param change runs after each read @return the remarks */
     private List<String> takeAndMeanwhile(String topic, Runnable change) throws Exception {
         List<String> remarks = new CopyOnWriteArrayList<>();
-        BackupListener listener = new BackupListener() {
+        try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE)) {
+            new Backup(new BackupFolder(folder), listener(remarks, change))
+                    .take(client, address -> new AkkordClient(address, PATIENCE), Set.of(topic));
+        }
+        return remarks;
+    }
+
+    private static BackupListener listener(List<String> remarks, Runnable change) {
+        return new BackupListener() {
             @Override
             public void copied(long records, long bytes) {
                 change.run();
@@ -216,11 +274,6 @@ class BackupTest {
                 remarks.add(sentence);
             }
         };
-        try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE)) {
-            new Backup(new BackupFolder(folder), listener)
-                    .take(client, address -> new AkkordClient(address, PATIENCE), Set.of(topic));
-        }
-        return remarks;
     }
 
     @Test

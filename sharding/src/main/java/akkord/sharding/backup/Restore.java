@@ -8,6 +8,7 @@ import akkord.protocol.grpc.v1.BackupOffset;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.GroupSummary;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
@@ -71,6 +72,12 @@ public final class Restore {
                 .map(BackupTopic::getName)
                 .filter(present::contains)
                 .toList();
+        List<String> unfinished = new ArrayList<>();
+        for (String topic : taken) if (isBeingFilled(topic)) unfinished.add(topic);
+        if (!unfinished.isEmpty())
+            throw new BackupException(
+                    "A restore of " + named(unfinished)
+                            + " has not finished, so records and settings may be missing: unless it still runs, delete what it has made and run it again.");
         if (!taken.isEmpty())
             throw new BackupException(
                     "The cluster has " + named(taken)
@@ -79,6 +86,17 @@ public final class Restore {
             node.call(
                     Methods.CREATE_TOPIC, creation(topic).setValidateOnly(true).build());
         checkGroups();
+    }
+
+    /** A restore that is killed says nothing, and its topics look like any others but for their settings. */
+    private boolean isBeingFilled(String topic) throws InterruptedException {
+        DescribeTopicRequest request =
+                DescribeTopicRequest.newBuilder().setName(topic).build();
+        return node.call(Methods.DESCRIBE_TOPIC, request).getTopic().getConfigList().stream()
+                .filter(entry -> entry.getSource().equals("topic"))
+                .map(entry -> Map.entry(entry.getName(), entry.getValue()))
+                .toList()
+                .containsAll(WHILE_FILLED.entrySet());
     }
 
     private void checkGroups() throws IOException, InterruptedException {
@@ -100,6 +118,9 @@ public final class Restore {
     /** After {@link #check}; once. */
     public void run(BackupListener listener) throws IOException, InterruptedException {
         restoreSettings(listener);
+        // before any topic is made: this cluster may have other bounds for them
+        for (BackupGroup group : contents.getGroupsList())
+            if (group.getConfigCount() > 0) send(group.toBuilder().clearOffsets());
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
@@ -115,7 +136,8 @@ public final class Restore {
             if (created.isEmpty()) throw failed;
             // not deleted here: a producer may have written to them
             throw new BackupException(
-                    failed.getMessage() + " The restore is not finished: delete " + named(created)
+                    String.valueOf(failed.getMessage()).replaceFirst("\\.?$", ".")
+                            + " The restore is not finished: delete " + named(created)
                             + " and run it again.",
                     failed);
         }
@@ -170,7 +192,7 @@ public final class Restore {
     }
 
     private void restore(BackupGroup group) throws IOException, InterruptedException {
-        BackupGroup.Builder part = group.toBuilder().clearOffsets();
+        BackupGroup.Builder part = group.toBuilder().clearOffsets().clearConfig();
         for (BackupOffset offset : group.getOffsetsList()) {
             if (part.getOffsetsCount() == OFFSETS_AT_A_TIME) send(part);
             part.addOffsets(offset.toBuilder()
@@ -182,7 +204,7 @@ public final class Restore {
 
     private void send(BackupGroup.Builder part) throws IOException, InterruptedException {
         Retries.of(() -> node.call(BackupMethods.RESTORE_GROUP, part.build()));
-        part.clearOffsets().clearConfig();
+        part.clearOffsets();
     }
 
     private void configure(BackupTopic topic) throws IOException, InterruptedException {
