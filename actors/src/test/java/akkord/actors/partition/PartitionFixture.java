@@ -102,6 +102,12 @@ final class PartitionFixture implements AutoCloseable {
     }
 
     PartitionFixture(Path dataFolder, Durability durability, TopicId topicId, Duration closingLinger) {
+        this(dataFolder, durability, topicId, closingLinger, Duration.ofMillis(50));
+    }
+
+    /** @param reopenInterval after which a replica also reports its trouble again */
+    PartitionFixture(
+            Path dataFolder, Durability durability, TopicId topicId, Duration closingLinger, Duration reopenInterval) {
         this.topicId = topicId;
         environment = open(dataFolder);
         logs = new FaultyLogs(new SegmentLogs(environment));
@@ -113,7 +119,7 @@ final class PartitionFixture implements AutoCloseable {
                 1 << 20,
                 1_000,
                 1_000,
-                Duration.ofMillis(50),
+                reopenInterval,
                 closingLinger,
                 Duration.ofMillis(100),
                 Duration.ofMillis(10),

@@ -12,12 +12,14 @@ import akkord.actors.partition.core.TestBatch;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.controller.ControllerCommand.ReplicaReport;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionView.Role;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a replica tells the controller when it is of no use, so that others need not wait for it. */
 class TroubleReportsTest {
 
+    /** The reports are counted, and a slow machine must not add one. */
+    private static final Duration NO_REPEATS = Duration.ofHours(1);
+
     @TempDir
     Path data;
 
@@ -35,7 +40,7 @@ class TroubleReportsTest {
 
     @BeforeEach
     void start() {
-        node = new PartitionFixture(data, Durability.PAGE_CACHE);
+        node = new PartitionFixture(data, Durability.PAGE_CACHE, TopicId.random(), Duration.ofMillis(200), NO_REPEATS);
     }
 
     @AfterEach
@@ -99,9 +104,11 @@ class TroubleReportsTest {
         refused(node.append(TestBatch.of("b").build(), Acks.LEADER), ErrorCode.UNKNOWN_SERVER_ERROR);
         node.logs.onAppendUnexpected = null;
         node.awaitView(view -> view.role() != Role.LEADER || view.leaderEpoch() > 1);
-        housekeeping.tell(LogHousekeeping.Tick.REOPEN);
+        node.kit.createTestProbe().awaitAssert(PartitionFixture.PATIENCE, () -> {
+            housekeeping.tell(LogHousekeeping.Tick.REOPEN);
+            return assertThat(node.reports).contains(report(ReplicaNews.REOPENED));
+        });
         node.awaitView(view -> view.role() == Role.LEADER && view.leaderEpoch() == 2);
-        assertThat(node.reports).contains(report(ReplicaNews.REOPENED));
     }
 
     private void lead(Integer... inSync) {
