@@ -3,31 +3,37 @@ package akkord.sharding.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes die and return in every order: those who are there become one cluster again, soon, and never two. */
 @Execution(ExecutionMode.CONCURRENT)
 class OrdersOfKillsTest {
 
     private static final long[] GAPS_MILLIS = {0, 1_500, 5_000, 12_000};
-    private static final int FAULTS = 4;
     private static final int FAULTS_OF_FIVE = 12;
-    private static final long SERVES_WITHIN_MILLIS = 15_000;
     private static final long ONE_WITHIN_MILLIS = 60_000;
 
-    /** Each fault kills a node that runs, or starts one that does not. */
-    @Test
-    void twoOfThreeServeWithinFifteenSecondsAfterEveryOrder() {
-        int orders = (int) Math.pow(3 * GAPS_MILLIS.length, FAULTS);
+    /**
+     * Each fault kills a node that runs, or starts one that does not: three faults leave two nodes, four leave all. Two take longest
+     * when one of them returns at once, and joins the other's cluster just before that ends.
+     */
+    @ParameterizedTest
+    @CsvSource({"3, 17", "4, 15"})
+    void aMajorityOfThreeServesSoonAfterEveryOrder(int faults, int servesWithinSeconds) {
+        int orders = (int) Math.pow(3 * GAPS_MILLIS.length, faults);
         List<String> failures = new ArrayList<>();
         for (int order = 0; order < orders && failures.size() < 3; order++) {
+            if (!leavesAMajority(order, faults)) continue;
             SimulatedClusters world = new SimulatedClusters(3, order, 100, 0);
             int rest = order;
-            for (int fault = 0; fault < FAULTS; fault++) {
+            for (int fault = 0; fault < faults; fault++) {
                 SimulatedNode node = world.nodes.get(rest % 3);
                 rest /= 3;
                 if (node.isAlive()) world.kill(node);
@@ -35,9 +41,16 @@ class OrdersOfKillsTest {
                 world.run(GAPS_MILLIS[rest % GAPS_MILLIS.length]);
                 rest /= GAPS_MILLIS.length;
             }
-            check(world, failures);
+            check(world, servesWithinSeconds * 1_000L, failures);
         }
         assertThat(failures).isEmpty();
+    }
+
+    /** Nothing is promised of a minority. */
+    private static boolean leavesAMajority(int order, int faults) {
+        BitSet dead = new BitSet();
+        for (int fault = 0, rest = order; fault < faults; fault++, rest /= 3 * GAPS_MILLIS.length) dead.flip(rest % 3);
+        return dead.cardinality() <= 1;
     }
 
     /** Five nodes, answers that come late or never, and links that are cut as well. */
@@ -91,10 +104,8 @@ class OrdersOfKillsTest {
         assertThat(world.beside).isEmpty();
     }
 
-    private static void check(SimulatedClusters world, List<String> failures) {
-        long there = world.nodes.stream().filter(SimulatedNode::isAlive).count();
-        if (there * 2 <= world.nodes.size()) return;
-        if (!world.runUntil(world::aMajorityServes, SERVES_WITHIN_MILLIS)) failures.add("no service: " + world.told());
+    private static void check(SimulatedClusters world, long servesWithinMillis, List<String> failures) {
+        if (!world.runUntil(world::aMajorityServes, servesWithinMillis)) failures.add("no service: " + world.told());
         if (!world.runUntil(world::allAreOne, ONE_WITHIN_MILLIS)) failures.add("not one: " + world.told());
         world.beside.forEach(told -> failures.add("two clusters: " + told));
     }
