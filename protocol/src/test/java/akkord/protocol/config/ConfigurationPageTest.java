@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ConfigurationPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    private static final Config REFERENCE = ConfigFactory.parseResources(
+                    BrokerSettings.class.getClassLoader(), "reference.conf")
+            .getConfig("broker");
 
     @Test
     void thePageListsEverySettingAsTheSchemaHasIt() throws IOException {
@@ -58,7 +61,7 @@ class ConfigurationPageTest {
 
     @Test
     void theDefaultsInTheReferenceAreThoseOfTheSchema() {
-        Map<String, String> written = FlatConfig.read(reference(), name -> Optional.empty());
+        Map<String, String> written = FlatConfig.read(REFERENCE, name -> Optional.empty());
         Map<String, String> schema = BrokerConfigSchema.keys().stream()
                 .filter(key -> key.defaultText() != null)
                 .collect(Collectors.toMap(ConfigKey::name, key -> String.valueOf(key.defaultText())));
@@ -74,7 +77,7 @@ class ConfigurationPageTest {
     @MethodSource("names")
     void eachSettingIsExplainedInTheReference(String name) {
         ConfigKey key = BrokerConfigSchema.key(name).orElseThrow();
-        ConfigValue value = valueOf(reference(), name);
+        ConfigValue value = valueOf(REFERENCE, name);
 
         assertThat(String.join(" ", value.origin().comments())).isEqualToNormalizingWhitespace(key.documentation());
     }
@@ -85,11 +88,6 @@ class ConfigurationPageTest {
         if (quoted != null) return quoted;
         int dot = name.lastIndexOf('.');
         return block.getObject(name.substring(0, dot)).get(name.substring(dot + 1));
-    }
-
-    private static Config reference() {
-        return ConfigFactory.parseResources(BrokerSettings.class.getClassLoader(), "reference.conf")
-                .getConfig("broker");
     }
 
     private static String withTable(String page, String title, String table) {
