@@ -5,14 +5,28 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Debian's packages: what a test needs and the machine lacks is installed, or the test fails and says what. */
 public final class Debian {
 
+    /** Proofs that were seen: asking for them again does not wait for the other lane, which may be installing a browser. */
+    private static final Set<List<String>> PROVED = ConcurrentHashMap.newKeySet();
+
+    /** Since the last installation worked. */
+    private static boolean listsAreFresh;
+
     private Debian() {}
 
     /** Those programs or files are there, and otherwise that package is installed. @param proofs absolute paths */
-    public static synchronized void needs(String packageName, String... proofs) {
+    public static void needs(String packageName, String... proofs) {
+        if (PROVED.contains(List.of(proofs))) return;
+        provide(packageName, proofs);
+        PROVED.add(List.of(proofs));
+    }
+
+    private static synchronized void provide(String packageName, String... proofs) {
         if (areThere(proofs)) return;
         String missing = "These tests need Debian's package " + packageName
                 + ", which is not installed. Install it (apt-get install " + packageName
@@ -37,9 +51,10 @@ public final class Debian {
         }
         asRoot.addAll(List.of("/usr/bin/env", "DEBIAN_FRONTEND=noninteractive", "/usr/bin/apt-get", "-q", "-y"));
         asRoot.addAll(List.of("-o", "DPkg::Lock::Timeout=120"));
-        Ran updated = Ran.of(with(asRoot, "update"));
+        String lists = listsAreFresh ? "" : Ran.of(with(asRoot, "update")).toString();
         Ran installed = Ran.of(with(asRoot, "install", "--no-install-recommends", packageName));
-        if (installed.exitCode() != 0) throw new AssertionError(missing + "it failed:\n" + updated + installed);
+        listsAreFresh = installed.exitCode() == 0;
+        if (installed.exitCode() != 0) throw new AssertionError(missing + "it failed:\n" + lists + installed);
     }
 
     private static ProcessBuilder with(List<String> command, String... arguments) {

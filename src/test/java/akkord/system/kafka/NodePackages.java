@@ -6,15 +6,24 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Packages for Node.js, installed below {@code target} as their committed lock file says. */
 public final class NodePackages {
 
+    /** Once in a run: a second installation would take the files away under a client of the other lane. */
+    private static final Map<String, Path> INSTALLED = new ConcurrentHashMap<>();
+
     private NodePackages() {}
 
     /** @param name a folder of {@code src/test/clients} @return where its files and what they need are */
     public static Path installed(String name) {
+        return INSTALLED.computeIfAbsent(name, NodePackages::install);
+    }
+
+    private static Path install(String name) {
         Debian.needs("nodejs", "/usr/bin/node");
         Debian.needs("npm", "/usr/bin/npm");
         Path from = Akkord.home().resolve("src/test/clients").resolve(name);
