@@ -1,5 +1,6 @@
 package akkord.system;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -42,17 +43,12 @@ final class ReleasedBuild {
                         + exported.err());
         succeed(home, "tar", "-xf", sources.toString());
         Files.delete(sources);
-        succeed(
-                home,
-                "mvn",
-                "-q",
-                "-B",
-                "package",
-                "-Dmaven.test.skip",
-                "-Dspotless.check.skip",
-                "-pl",
-                "sharding",
-                "-am");
+        // Error Prone changes no class, and takes longer than the compiler
+        Path pom = home.resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*</arg>", ""));
+        Path mavensOptions = Path.of(".mvn", "jvm.config");
+        Files.copy(Akkord.home().resolve(mavensOptions), home.resolve(mavensOptions), REPLACE_EXISTING);
+        succeed(home, "mvn -q -B package -Dmaven.test.skip -Dspotless.check.skip -pl sharding -am".split(" "));
         Files.createFile(home.resolve(".built"));
     }
 
