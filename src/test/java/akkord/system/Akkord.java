@@ -21,6 +21,11 @@ public final class Akkord {
 
     private static final int MINUTES_MAX = 5;
 
+    /** No node of a test lives long enough to earn what the optimising compiler takes: a third of its CPU time. In a soak it does. */
+    private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
+
+    private static final boolean IN_A_SOAK = Long.getLong("akkord.faults.seconds", 0) > 0;
+
     /** Such as that a node looks for its cluster: on a slow day it may say so before it is refused. */
     private static final Predicate<String> LOGGED =
             Pattern.compile("^\\d{4}-\\d\\d-\\d\\d [\\d:.]+ INFO ").asPredicate();
@@ -99,7 +104,13 @@ public final class Akkord {
         builder.environment().remove("AKKORD_SERVER");
         // The build's own JVM options are not the command's.
         builder.environment().remove("JAVA_TOOL_OPTIONS");
+        if (!IN_A_SOAK) addJvmOptions(builder, SHORT_LIVED);
         return builder;
+    }
+
+    /** For the nodes that the command starts. Options that it has already come later, and win. */
+    static void addJvmOptions(ProcessBuilder command, String options) {
+        command.environment().merge("AKKORD_JVM_OPTS", options, (given, ours) -> ours + " " + given);
     }
 
     static Outcome run(String... arguments) {

@@ -5,9 +5,6 @@ import static akkord.system.RunningCluster.describe;
 import static akkord.system.RunningCluster.upAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,17 +77,9 @@ class ClusterFormationTest {
     @Test
     void aNodeWhoseOthersAreDownFormsNoClusterOfItsOwn() {
         RunningNode lonely = RunningNode.of(
-                2, folder.resolve("lonely"), "--join", "127.0.0.1:" + closedPort(), "-Dakkord.cluster.join-timeout=2s");
+                2, folder.resolve("lonely"), "--join", "127.0.0.1:" + Ports.free(), "-Dakkord.cluster.join-timeout=2s");
 
         Akkord.run(lonely.startCommand(2).toArray(String[]::new))
                 .refused("could not join a cluster", "none of the nodes 127.0.0.1:", "answers");
-    }
-
-    private static int closedPort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException unexpected) {
-            throw new AssertionError(unexpected);
-        }
     }
 }

@@ -4,7 +4,6 @@ import akkord.system.kafka.ClientProcess;
 import akkord.system.kafka.Ran;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,11 +31,7 @@ final class ConnectWorker implements AutoCloseable {
         this.folder = folder;
         this.servers = servers;
         this.name = "worker-" + number;
-        try (ServerSocket free = new ServerSocket(0)) {
-            this.port = free.getLocalPort();
-        } catch (IOException unexpected) {
-            throw new UncheckedIOException(unexpected);
-        }
+        this.port = Ports.free();
     }
 
     /** The libraries that {@code src/test/clients/NAME/pom.xml} names. */
@@ -98,7 +93,7 @@ final class ConnectWorker implements AutoCloseable {
                 "session.timeout.ms=6000",
                 "heartbeat.interval.ms=1000",
                 "offset.flush.interval.ms=500",
-                "plugin.discovery=only_scan",
+                "plugin.discovery=service_load",
                 String.join("\n", moreSettings),
                 "");
     }

@@ -24,7 +24,7 @@ final class LaterVersion {
     static ProcessBuilder command(Path folder, List<String> arguments) throws IOException {
         compileInto(folder);
         ProcessBuilder command = Akkord.command(arguments);
-        command.environment().put("AKKORD_JVM_OPTS", "-cp " + folder + ":" + Akkord.classPath());
+        Akkord.addJvmOptions(command, "-cp " + folder + ":" + Akkord.classPath());
         return command;
     }
 

@@ -3,14 +3,10 @@ package akkord.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +23,7 @@ class LocalClusterTest {
     @Test
     void aLocalClusterTellsWhereItIsAndIsStoppedAsAWhole() throws Exception {
         Path data = folder.resolve("local");
-        int ports = consecutiveFreePorts(3 * NODES);
+        int ports = Ports.freeInARow(3 * NODES);
         ProcessBuilder command = Akkord.command(List.of(
                 "local",
                 "--nodes=" + NODES,
@@ -71,27 +67,5 @@ class LocalClusterTest {
         Akkord.run("stop", "--data=" + folder.resolve("nothing")).refused("There is no folder");
         Akkord.run("stop", "--data=" + folder).refused("No node uses");
         Akkord.run("stop", "--timeout=0").misused("--timeout");
-    }
-
-    static int consecutiveFreePorts(int count) {
-        long seed = System.nanoTime();
-        System.out.println("ports drawn with the seed " + seed);
-        SplittableRandom random = new SplittableRandom(seed);
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int first = random.nextInt(15_000, 30_000);
-            if (areFree(first, count)) return first;
-        }
-        throw new AssertionError("no " + count + " free ports in a row");
-    }
-
-    private static boolean areFree(int first, int count) {
-        for (int port = first; port < first + count; port++) {
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                assertThat(socket.isBound()).isTrue();
-            } catch (IOException taken) {
-                return false;
-            }
-        }
-        return true;
     }
 }

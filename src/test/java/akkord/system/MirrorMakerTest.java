@@ -38,6 +38,9 @@ class MirrorMakerTest {
             refresh.groups.interval.seconds = 1
             offset.lag.max = 0
             offset.flush.interval.ms = 500
+            plugin.discovery = service_load
+            offset.storage.partitions = 2
+            status.storage.partitions = 1
             replication.factor = 1
             checkpoints.topic.replication.factor = 1
             heartbeats.topic.replication.factor = 1

@@ -5,44 +5,25 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A node started by the script, on ports of its own, that can be killed and started again. */
 public final class RunningNode implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
-    private static final int PORT_MIN = 12_000;
-    private static final int PORT_MAX = 32_000;
     private static final int READY_SECONDS_MAX = 240;
     private static final int STOP_SECONDS_MAX = 180;
     private static final int TAIL_LINES = 60;
     private static final String CLUSTERED_HEAP = "128m";
-
-    /** No node of a test lives long enough to earn what the optimising compiler takes: a third of its CPU time. In a soak it does. */
-    private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
-
-    private static final boolean IN_A_SOAK = Long.getLong("akkord.faults.seconds", 0) > 0;
-
-    /** A node that is down just now wants its ports back, also while another class of tests begins. */
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private static final String LOCALHOST = "127.0.0.1";
 
@@ -61,14 +42,12 @@ public final class RunningNode implements AutoCloseable {
     private Process process;
     private CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
-    private RunningNode(int nodeId, String host, Path data, List<String> options, boolean isOneOfSeveral)
-            throws IOException {
+    private RunningNode(int nodeId, String host, Path data, List<String> options, boolean isOneOfSeveral) {
         this(nodeId, host, data, options, isOneOfSeveral, List.of());
     }
 
     private RunningNode(
-            int nodeId, String host, Path data, List<String> options, boolean isOneOfSeveral, List<String> within)
-            throws IOException {
+            int nodeId, String host, Path data, List<String> options, boolean isOneOfSeveral, List<String> within) {
         this.within = within;
         this.host = host;
         this.nodeId = nodeId;
@@ -76,52 +55,30 @@ public final class RunningNode implements AutoCloseable {
         this.data = data;
         this.log = data.resolveSibling(data.getFileName() + ".log");
         this.options = options;
-        try (ServerSocket a = freePort();
-                ServerSocket b = freePort();
-                ServerSocket c = freePort();
-                ServerSocket d = freePort()) {
-            counterPort = d.getLocalPort();
-            grpcPort = a.getLocalPort();
-            kafkaPort = b.getLocalPort();
-            clusterPort = c.getLocalPort();
-        }
+        this.counterPort = Ports.free();
+        this.grpcPort = Ports.free();
+        this.kafkaPort = Ports.free();
+        this.clusterPort = Ports.free();
     }
 
     /** Starts node 1 on that folder and waits until it serves. @param options more of {@code akkord start} */
     public static RunningNode start(Path data, String... options) {
-        try {
-            RunningNode node = new RunningNode(1, LOCALHOST, data, List.of(options), false);
-            return node.restart();
-        } catch (IOException unexpected) {
-            throw new UncheckedIOException(unexpected);
-        }
+        return new RunningNode(1, LOCALHOST, data, List.of(options), false).restart();
     }
 
     /** One of several nodes; not started yet. */
     static RunningNode of(int nodeId, Path data, String... options) {
-        try {
-            return new RunningNode(nodeId, LOCALHOST, data, List.of(options), true);
-        } catch (IOException unexpected) {
-            throw new UncheckedIOException(unexpected);
-        }
+        return new RunningNode(nodeId, LOCALHOST, data, List.of(options), true);
     }
 
     /** One of several, at an address of its own. */
     static RunningNode at(String host, int nodeId, Path data, String... options) {
-        try {
-            return new RunningNode(nodeId, host, data, List.of(options), true);
-        } catch (IOException unexpected) {
-            throw new UncheckedIOException(unexpected);
-        }
+        return new RunningNode(nodeId, host, data, List.of(options), true);
     }
 
     /** One of several, with a network of its own. */
     static RunningNode on(Lan lan, int nodeId, Path data, String... options) {
-        try {
-            return new RunningNode(nodeId, lan.host(nodeId), data, List.of(options), true, lan.within(nodeId));
-        } catch (IOException unexpected) {
-            throw new UncheckedIOException(unexpected);
-        }
+        return new RunningNode(nodeId, lan.host(nodeId), data, List.of(options), true, lan.within(nodeId));
     }
 
     /** From its next start on it runs the build in that checkout. */
@@ -147,7 +104,7 @@ public final class RunningNode implements AutoCloseable {
             builder.command().addAll(0, within);
             // several on one machine must fit beside each other
             if (isOneOfSeveral) builder.environment().put("AKKORD_HEAP", CLUSTERED_HEAP);
-            builder.environment().merge("AKKORD_JVM_OPTS", jvmOptions(), (given, ours) -> ours + " " + given);
+            if (loadsCounters()) Akkord.addJvmOptions(builder, counterOptions());
             process = builder.start();
             ready = new CompletableFuture<>();
             Process started = process;
@@ -168,10 +125,6 @@ public final class RunningNode implements AutoCloseable {
         arguments.addAll(List.of("--kafka-port", "" + kafkaPort, "--cluster-port", "" + clusterPort));
         arguments.addAll(options);
         return arguments;
-    }
-
-    private String jvmOptions() throws IOException {
-        return (IN_A_SOAK ? "" : SHORT_LIVED) + (loadsCounters() ? " " + counterOptions() : "");
     }
 
     private boolean loadsCounters() {
@@ -337,18 +290,5 @@ public final class RunningNode implements AutoCloseable {
     @Override
     public void close() {
         if (process.isAlive()) kill9();
-    }
-
-    /** Below those that the system gives to outgoing connections, so that it stays free until the node takes it. */
-    private static ServerSocket freePort() throws IOException {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX);
-            if (!GIVEN.add(port)) continue;
-            try {
-                return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-            } catch (BindException taken) {
-                LOG.debug("port {} is taken", port);
-            }
-        }
     }
 }

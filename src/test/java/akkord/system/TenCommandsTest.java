@@ -23,7 +23,7 @@ class TenCommandsTest {
     @TempDir
     Path folder;
 
-    private final int ports = LocalClusterTest.consecutiveFreePorts(3 * NODES);
+    private final int ports = Ports.freeInARow(3 * NODES);
 
     @Test
     void theyLeadToAClusterWithTlsAndScramWhoseNodesPassOnWhatAUserMayDo() throws Exception {

@@ -1,8 +1,8 @@
 package akkord.system.kafka.differential;
 
 import akkord.system.Akkord;
+import akkord.system.Ports;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,13 +30,8 @@ final class ApacheKafka implements AutoCloseable {
 
     static ApacheKafka start(Path folder, List<String> settings) throws IOException, InterruptedException {
         Files.createDirectories(folder);
-        int port;
-        int controllerPort;
-        try (ServerSocket one = new ServerSocket(0);
-                ServerSocket other = new ServerSocket(0)) {
-            port = one.getLocalPort();
-            controllerPort = other.getLocalPort();
-        }
+        int port = Ports.free();
+        int controllerPort = Ports.free();
         List<String> lines = new ArrayList<>(List.of(
                 "process.roles=broker,controller",
                 "node.id=1",
