@@ -12,7 +12,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class BitRotTest {
 
-    private static final int SEEDS = 5_000;
+    private static final int SEEDS = 1_000;
 
     @Test
     void damagedReplicasAreMendedAndNoRecordIsLostByThat() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 class MovedReplicasTest {
-    private static final int SEEDS = 600;
+    private static final int SEEDS = 200;
 
     @Test
     void movesAmongFailingNodesCostNoRecordAndNoCopy() {

@@ -14,11 +14,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulator can fail: with any one rule of replication broken, it finds out. */
+/**
+ * The simulator can fail: with any one rule of replication broken, it finds out. The history that finds a fault is also run with the
+ * real rules, so that the same fault in those is found though {@link SimulationTest} may not come as far as its seed.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class PlantedFaultsTest {
 
-    /** As many as {@link SimulationTest} runs. */
+    /** As many as a soak runs. */
     private static final int SEEDS_MAX = 20_000;
 
     /**
@@ -64,6 +67,7 @@ class PlantedFaultsTest {
             return false;
         } catch (Violation found) {
             System.out.println(faults + ": found by seed " + seed + ": " + found.getMessage());
+            Replay.run(seed, faults.kind(), PlantedFaults.NONE);
             return true;
         }
     }

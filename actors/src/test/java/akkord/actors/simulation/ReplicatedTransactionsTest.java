@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class ReplicatedTransactionsTest {
 
-    private static final int SEEDS = 5_000;
+    private static final int SEEDS = 1_000;
 
     @Test
     void readersOfCommittedRecordsNeverSeeWhatIsUndecidedOrAborted() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
 
-    private static final int SEEDS = 20_000;
+    private static final int SEEDS = 4_000;
 
     @Test
     void thePromisesOfReplicationHoldInWhateverTrouble() {

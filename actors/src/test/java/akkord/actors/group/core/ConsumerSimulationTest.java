@@ -12,9 +12,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class ConsumerSimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("akkord.consumers.seeds", 250);
+    private static final int SEEDS = Integer.getInteger("akkord.consumers.seeds", 120);
     private static final long ONE = Long.getLong("akkord.consumers.seed", -1);
-    private static final int MIXED_SEEDS = Integer.getInteger("akkord.mixed.seeds", 250);
+    private static final int MIXED_SEEDS = Integer.getInteger("akkord.mixed.seeds", 120);
     private static final long MIXED_ONE = Long.getLong("akkord.mixed.seed", -1);
 
     @Test

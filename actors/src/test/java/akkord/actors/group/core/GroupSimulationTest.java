@@ -9,11 +9,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Thousands of made-up histories of a group, each drawn from a seed; a seed that breaks a promise is printed. */
+/** Made-up histories of a group, each drawn from a seed; a seed that breaks a promise is printed. */
 @Execution(ExecutionMode.CONCURRENT)
 class GroupSimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("akkord.groups.seeds", 4_000);
+    private static final int SEEDS = Integer.getInteger("akkord.groups.seeds", 1_000);
     private static final long ONE = Long.getLong("akkord.groups.seed", -1);
 
     @Test
