@@ -54,7 +54,8 @@
     <spotless.version>2.46.1</spotless.version>
     <palantir.version>2.80.0</palantir.version>
     <test.heap>1g</test.heap>
-    <test.jvm.more/>
+    <!-- the optimising compiler would take more of the few cores than it gives back in a minute or two -->
+    <test.jvm.more>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.more>
     <!-- tags of JUnit: those that run, or all, but for those left out -->
     <test.tags/>
     <test.tags.out>faults</test.tags.out>
@@ -129,7 +130,7 @@
               <!-- strings put together by plain code: what indy makes instead is made anew at every start -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:Finally:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:Finally:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -191,8 +192,8 @@
               <include>sharding/client/src/*/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
             </includes>
+            <!-- also removes unused imports -->
             <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
-            <removeUnusedImports/>
           </java>
         </configuration>
         <executions>
@@ -247,21 +248,43 @@
         <test.tags.out/>
       </properties>
     </profile>
+    <!-- the ordinary tests and then those of `faults`, with one build; the rest of it is in src/test/pom.xml -->
+    <profile>
+      <id>all</id>
+      <properties><test.tags.out/></properties>
+    </profile>
     <!-- a test that is named runs wherever it belongs -->
     <profile>
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
       <properties><test.tags.out/></properties>
     </profile>
-    <!-- the tests with faults that last: half an hour with five nodes, or -Dakkord.faults.seconds=N; nothing else -->
+    <!-- the tests with faults that last: half an hour with five nodes, or -Dakkord.faults.seconds=N; simulators with more histories -->
     <profile>
       <id>soak</id>
       <properties>
-        <test>FiveNodesTest,CutLinkTest,FaultsInTurnTest#aLeaderThatWakesUpAfterALongSleepHasNothingMoreToSay</test>
+        <test>FiveNodesTest,CutLinkTest,FaultsInTurnTest#aLeaderThatWakesUpAfterALongSleepHasNothingMoreToSay,*SimulationTest,BitRotTest,MovedReplicasTest,ReplicatedTransactionsTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <test.tags.out/>
         <test.heap>3g</test.heap>
+        <test.jvm.more/>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <akkord.faults.seconds>1800</akkord.faults.seconds>
+                <akkord.simulation.seeds>20000</akkord.simulation.seeds>
+                <akkord.groups.seeds>4000</akkord.groups.seeds>
+                <akkord.consumers.seeds>250</akkord.consumers.seeds>
+                <akkord.mixed.seeds>250</akkord.mixed.seeds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -7,8 +7,6 @@
 
   <properties>
     <skipTests>false</skipTests>
-    <!-- it mostly waits for nodes, which need the machine's few cores more than its optimising compiler does -->
-    <test.jvm.more>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.more>
     <clients>${project.build.directory}/clients</clients>
   </properties>
 
@@ -160,17 +158,21 @@
   </build>
 
   <profiles>
-    <!-- the rest of it is in the root's pom.xml -->
+    <!-- in two runs, so that each test has the same neighbours as without this profile -->
     <profile>
-      <id>soak</id>
-      <properties><test.jvm.more/></properties>
+      <id>all</id>
+      <properties><test.tags.out>faults</test.tags.out></properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables><akkord.faults.seconds>1800</akkord.faults.seconds></systemPropertyVariables>
-            </configuration>
+            <executions>
+              <execution>
+                <id>faults</id>
+                <goals><goal>test</goal></goals>
+                <configuration><groups>faults</groups><excludedGroups combine.self="override"/></configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
