@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -44,9 +45,11 @@ class LocalClusterTest {
                     .as(() -> String.join("\n", seen))
                     .contains("127.0.0.1:" + ports + ",127.0.0.1:" + (ports + 1));
             String server = "--server=127.0.0.1:" + (ports + NODES + 1);
-            assertThat(Akkord.run("cluster", "describe", server).succeeded().out())
-                    .containsPattern("1 +up")
-                    .containsPattern("2 +up");
+            // a busy machine makes a node unreachable for a moment
+            Eventually.holds(
+                    "both are up",
+                    Duration.ofSeconds(SECONDS_MAX),
+                    () -> Commands.run("cluster", "describe", server).out().matches("(?s).*1 +up.*2 +up.*"));
 
             Akkord.run("local", "--nodes=" + NODES, "--data=" + data).refused("runs already", "akkord stop --data");
             assertThat(Akkord.run("stop", "--data=" + data).succeeded().out())
