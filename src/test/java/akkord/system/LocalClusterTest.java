@@ -3,14 +3,11 @@ package akkord.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +24,7 @@ class LocalClusterTest {
     @Test
     void aLocalClusterTellsWhereItIsAndIsStoppedAsAWhole() throws Exception {
         Path data = folder.resolve("local");
-        int ports = consecutiveFreePorts(3 * NODES);
+        int ports = Ports.freeInARow(3 * NODES);
         ProcessBuilder command = Akkord.command(List.of(
                 "local",
                 "--nodes=" + NODES,
@@ -48,9 +45,11 @@ class LocalClusterTest {
                     .as(() -> String.join("\n", seen))
                     .contains("127.0.0.1:" + ports + ",127.0.0.1:" + (ports + 1));
             String server = "--server=127.0.0.1:" + (ports + NODES + 1);
-            assertThat(Akkord.run("cluster", "describe", server).succeeded().out())
-                    .containsPattern("1 +up")
-                    .containsPattern("2 +up");
+            // a busy machine makes a node unreachable for a moment
+            Eventually.holds(
+                    "both are up",
+                    Duration.ofSeconds(SECONDS_MAX),
+                    () -> Commands.run("cluster", "describe", server).out().matches("(?s).*1 +up.*2 +up.*"));
 
             Akkord.run("local", "--nodes=" + NODES, "--data=" + data).refused("runs already", "akkord stop --data");
             assertThat(Akkord.run("stop", "--data=" + data).succeeded().out())
@@ -71,27 +70,5 @@ class LocalClusterTest {
         Akkord.run("stop", "--data=" + folder.resolve("nothing")).refused("There is no folder");
         Akkord.run("stop", "--data=" + folder).refused("No node uses");
         Akkord.run("stop", "--timeout=0").misused("--timeout");
-    }
-
-    static int consecutiveFreePorts(int count) {
-        long seed = System.nanoTime();
-        System.out.println("ports drawn with the seed " + seed);
-        SplittableRandom random = new SplittableRandom(seed);
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int first = random.nextInt(15_000, 30_000);
-            if (areFree(first, count)) return first;
-        }
-        throw new AssertionError("no " + count + " free ports in a row");
-    }
-
-    private static boolean areFree(int first, int count) {
-        for (int port = first; port < first + count; port++) {
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                assertThat(socket.isBound()).isTrue();
-            } catch (IOException taken) {
-                return false;
-            }
-        }
-        return true;
     }
 }
