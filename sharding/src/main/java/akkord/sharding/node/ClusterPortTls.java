@@ -4,6 +4,7 @@ import akka.remote.artery.tcp.SSLEngineProvider;
 import akkord.protocol.security.authentication.ClusterSecret;
 import akkord.protocol.security.tls.ClusterTls;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
@@ -19,23 +20,34 @@ final class ClusterPortTls implements SSLEngineProvider {
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ClusterTls tls;
-    private volatile long quietUntilNanos = System.nanoTime();
+    private final HalfHandshakes halfHandshakes;
 
-    ClusterPortTls(ClusterSecret secret) {
-        tls = new ClusterTls(secret.seeds(), this::stranger);
+    ClusterPortTls(ClusterSecret secret, int handshakesMax) {
+        tls = new ClusterTls(
+                secret.seeds(),
+                seldom(
+                        "a connection among nodes was refused: the other side does not have this node's akkord.cluster.secret"));
+        halfHandshakes = new HalfHandshakes(
+                handshakesMax,
+                seldom("closing a connection to the cluster port: it has not finished its handshake, and "
+                        + handshakesMax + " later ones have come (akkord.cluster.handshakes-max)"));
     }
 
-    private void stranger() {
-        long now = System.nanoTime();
-        if (now - quietUntilNanos < 0) return;
-        quietUntilNanos = now + QUIET_NANOS;
-        LOG.warn(
-                "a connection among nodes was refused: the other side does not have this node's akkord.cluster.secret");
+    private static Runnable seldom(String warning) {
+        AtomicLong quietUntilNanos = new AtomicLong(System.nanoTime());
+        return () -> {
+            long now = System.nanoTime();
+            if (now - quietUntilNanos.get() < 0) return;
+            quietUntilNanos.set(now + QUIET_NANOS);
+            LOG.warn(warning);
+        };
     }
 
     @Override
     public SSLEngine createServerSSLEngine(String host, int port) {
-        return tls.serverEngine();
+        SSLEngine engine = tls.serverEngine();
+        halfHandshakes.add(engine);
+        return engine;
     }
 
     @Override

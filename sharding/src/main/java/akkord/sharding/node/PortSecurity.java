@@ -111,7 +111,8 @@ final class PortSecurity {
     static ActorSystemSetup akkaSetup(NodeSecurity security, BootstrapSetup bootstrap, Config akka) {
         if (security.secret().isEmpty()) return ActorSystemSetup.create(bootstrap.withConfig(akka));
         Config encrypted = akka.withValue("akka.remote.artery.transport", ConfigValueFactory.fromAnyRef("tls-tcp"));
-        ClusterPortTls engines = new ClusterPortTls(security.secret().orElseThrow());
+        ClusterPortTls engines =
+                new ClusterPortTls(security.secret().orElseThrow(), akka.getInt("akkord.cluster.handshakes-max"));
         return ActorSystemSetup.create(
                 bootstrap.withConfig(encrypted), SSLEngineProviderSetup.create(system -> engines));
     }
