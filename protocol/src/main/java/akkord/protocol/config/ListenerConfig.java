@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 public final class ListenerConfig {
 
     private final BrokerSettings node;
+    private final List<String> names;
     private final List<String> prefixes;
 
-    private ListenerConfig(BrokerSettings node, List<String> prefixes) {
+    private ListenerConfig(BrokerSettings node, List<String> names, List<String> prefixes) {
         this.node = node;
+        this.names = names;
         this.prefixes = prefixes;
     }
 
@@ -20,6 +22,7 @@ public final class ListenerConfig {
     public static ListenerConfig of(BrokerSettings node, String... names) {
         return new ListenerConfig(
                 node,
+                List.of(names),
                 Stream.of(names).map(name -> "listener.name." + name + ".").toList());
     }
 
@@ -27,9 +30,15 @@ public final class ListenerConfig {
     public ListenerConfig ofMechanism(String mechanism) {
         return new ListenerConfig(
                 node,
+                names,
                 prefixes.stream()
                         .flatMap(prefix -> Stream.of(prefix + mechanism + ".", prefix))
                         .toList());
+    }
+
+    /** Of the listener, and then of one whose settings it takes where it has none. */
+    public List<String> names() {
+        return names;
     }
 
     /** Only what is set with a prefix. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.domain.ListenerAddress;
+import akkord.protocol.security.authentication.Authenticator;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.settings.ConfigLayers;
@@ -12,12 +13,18 @@ import akkord.sharding.settings.NodeSettings;
 import akkord.sharding.settings.SettingOverride;
 import akkord.sharding.settings.SettingsException;
 import akkord.sharding.settings.SettingsReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
+import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +33,7 @@ class PortSecurityTest {
 
     private static final Addresses PORTS = new Addresses(8080, 9192, 25520);
     private static final String SASL = "listeners=SASL_PLAINTEXT://0.0.0.0:9092";
+    private static final String JAAS_FILE = "java.security.auth.login.config";
     private static final String NAMED = "akkord.advertised-host=localhost";
 
     private record Ports(NodeSettings settings, NodeSecurity security, KafkaListeners listeners) {
@@ -80,6 +88,30 @@ class PortSecurityTest {
                 .containsExactly(
                         new ListenerAddress("INSIDE", "localhost", 9192),
                         new ListenerAddress("OUTSIDE", "2001:db8::7", 443));
+    }
+
+    @Test
+    void theGrpcPortHasTheUsersOfTheInterBrokerListenersSectionOfAJaasFile(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("jaas.conf"), """
+                KafkaServer { PlainLoginModule required user_bob="general"; };
+                sasl_plaintext.KafkaServer { PlainLoginModule required user_alice="own"; };
+                """);
+        System.setProperty(JAAS_FILE, file.toString());
+        try {
+            Configuration.setConfiguration(null);
+            Authenticator grpc = read(true, SASL, NAMED, "sasl.enabled.mechanisms=PLAIN")
+                    .security()
+                    .grpc()
+                    .authenticator();
+            assertThat(grpc.password("alice", "own")).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(grpc.password("bob", "general"))
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withMessageContaining("invalid user name");
+        } finally {
+            System.clearProperty(JAAS_FILE);
+            Configuration.setConfiguration(null);
+        }
     }
 
     @ParameterizedTest

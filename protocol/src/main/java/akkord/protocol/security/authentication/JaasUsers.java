@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.apache.kafka.common.config.types.Password;
@@ -21,12 +22,13 @@ public final class JaasUsers {
     /**
      * Passwords by user.
      *
+     * @param listeners whose sections of the file come before {@code KafkaServer}; the first that is there counts
      * @param setting {@code sasl.jaas.config}; without it, the JVM's JAAS file counts
      * @throws IllegalArgumentException it is ill-formed
      */
-    public static Map<String, String> of(String listener, @Nullable String setting) {
+    public static Map<String, String> of(List<String> listeners, @Nullable String setting) {
         Map<String, String> users = new HashMap<>();
-        for (AppConfigurationEntry entry : entries(listener, setting))
+        for (AppConfigurationEntry entry : entries(listeners, setting))
             entry.getOptions().forEach((option, value) -> {
                 if (option.startsWith(OPTION)) users.put(option.substring(OPTION.length()), String.valueOf(value));
             });
@@ -34,17 +36,20 @@ public final class JaasUsers {
     }
 
     @SuppressWarnings("UnusedException") // the parsers quote what they stumble over, which may be a password
-    private static List<AppConfigurationEntry> entries(String listener, @Nullable String setting) {
+    private static List<AppConfigurationEntry> entries(List<String> listeners, @Nullable String setting) {
         try {
             if (setting != null)
                 return JaasContext.loadClientContext(Map.of("sasl.jaas.config", new Password(setting)))
                         .configurationEntries();
             if (System.getProperty("java.security.auth.login.config") == null) return List.of();
             Configuration file = Configuration.getConfiguration();
-            AppConfigurationEntry[] found =
-                    file.getAppConfigurationEntry(listener.toLowerCase(Locale.ROOT) + "." + SECTION);
-            if (found == null) found = file.getAppConfigurationEntry(SECTION);
-            return found == null ? List.of() : List.of(found);
+            return Stream.concat(
+                            listeners.stream().map(listener -> listener.toLowerCase(Locale.ROOT) + "." + SECTION),
+                            Stream.of(SECTION))
+                    .flatMap(section -> Stream.ofNullable(file.getAppConfigurationEntry(section)))
+                    .findFirst()
+                    .map(List::of)
+                    .orElse(List.of());
         } catch (RuntimeException illFormed) {
             throw new IllegalArgumentException(
                     (setting == null ? "the file of java.security.auth.login.config" : "sasl.jaas.config")

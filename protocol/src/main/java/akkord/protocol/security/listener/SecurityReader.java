@@ -39,7 +39,7 @@ record SecurityReader(
             List<Mechanism> mechanisms = protocol.hasSasl() ? mechanisms(name, settings) : List.of();
             Authenticator authenticator = new Authenticator(
                     mechanisms,
-                    passwords(name, mechanisms, settings),
+                    passwords(mechanisms, settings),
                     mechanisms.contains(Mechanism.OAUTHBEARER) ? tokens(settings) : null,
                     tls.isPresent() ? new CertificateNames(settings.required("ssl.principal.mapping.rules")) : null);
             return new ListenerSecurity(name, protocol, tls, nativeTls, authenticator, secret, settings, bounds);
@@ -84,10 +84,10 @@ record SecurityReader(
         return List.copyOf(enabled);
     }
 
-    private @Nullable Passwords passwords(String name, List<Mechanism> mechanisms, ListenerConfig settings) {
+    private @Nullable Passwords passwords(List<Mechanism> mechanisms, ListenerConfig settings) {
         if (mechanisms.stream().allMatch(Mechanism.OAUTHBEARER::equals)) return null;
         Map<String, String> configured = mechanisms.contains(Mechanism.PLAIN)
-                ? JaasUsers.of(name, settings.ofMechanism("PLAIN").text("sasl.jaas.config"))
+                ? JaasUsers.of(settings.names(), settings.ofMechanism("PLAIN").text("sasl.jaas.config"))
                 : Map.of();
         return new Passwords(users, configured, bounds.waitingMax());
     }
