@@ -87,7 +87,7 @@ public final class Servers {
                 why = conversation.with(present);
             } catch (ServerRefusedException lost) {
                 if (isEnded()) return;
-                if (!isAway(lost)) throw lost;
+                if (!mayGoOn(lost)) throw lost;
                 why = String.valueOf(lost.getMessage());
             }
             if (why == null || isEnded()) return;
@@ -139,12 +139,17 @@ public final class Servers {
 
     /** Another one than {@code lost}, which is closed; waits for one, and rethrows {@code why} unless that helps. */
     public AkkordClient instead(AkkordClient lost, ServerRefusedException why) throws InterruptedException {
-        if (!isAway(why)) throw why;
+        if (!mayGoOn(why)) throw why;
         lost.close();
         askLast(lost.server());
         AkkordClient next = search();
         if (next == null) throw why;
         return next;
+    }
+
+    /** A stream ends when its token does. The search for a node shows the present credentials, and fails if those are bad too. */
+    private static boolean mayGoOn(ServerRefusedException why) {
+        return isAway(why) || why.code() == Status.Code.UNAUTHENTICATED;
     }
 
     public static boolean isAway(ServerRefusedException refused) {

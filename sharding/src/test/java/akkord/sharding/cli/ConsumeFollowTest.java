@@ -115,6 +115,20 @@ class ConsumeFollowTest {
     }
 
     @Test
+    void aFollowerGoesOnWhenTheTokenOfItsStreamHasExpired() {
+        node.fetchEnds = Status.UNAUTHENTICATED.withDescription("the credentials of this call have expired");
+        node.afterFetch = () -> {
+            node.afterFetch = () -> {};
+            node.produced("lines", 0, "c");
+        };
+
+        Outcome outcome = run("consume", "lines", "--from-beginning", "--follow", "--max=3");
+
+        assertThat(outcome.out()).isEqualTo("a\nb\nc\n");
+        assertThat(outcome.exitCode()).isZero();
+    }
+
+    @Test
     void aNodeThatAnswersButCannotServeIsNotTheOnlyOneAsked() throws Exception {
         try (InMemoryNode other = new InMemoryNode()) {
             List<ServerAddress> both =
