@@ -2,6 +2,7 @@ package akkord.protocol.door.grpc;
 
 import akka.grpc.GrpcServiceException;
 import akka.grpc.Trailers;
+import akka.grpc.internal.MissingParameterException;
 import akka.http.scaladsl.model.http2.PeerClosedStreamException;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -157,6 +158,8 @@ public final class GrpcStatuses {
         if (cause instanceof StatusException known) return known.getStatus();
         // nobody is left to be told, and nothing is wrong
         if (cause instanceof PeerClosedStreamException) return Status.CANCELLED;
+        if (cause instanceof MissingParameterException)
+            return Status.INVALID_ARGUMENT.withDescription("the call has ended without its message");
         if (cause instanceof InvalidProtocolBufferException)
             return Status.INVALID_ARGUMENT.withDescription("the message is not what the .proto files say");
         if (cause instanceof UnsupportedOperationException && isUnknownCall(cause))

@@ -2,6 +2,7 @@ package akkord.protocol.door.grpc;
 
 import io.grpc.Status.Code;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,5 +28,13 @@ class HalfMessageTest extends DoorCalls {
                 RawCall.status(door, "akkord.v1.Producer/" + call, new byte[] {0, 0, 0}),
                 Code.INVALID_ARGUMENT,
                 "3 of the 5 bytes");
+    }
+
+    @Test
+    void soIsACallThatEndsBeforeItsMessage() throws Exception {
+        assertRefused(
+                RawCall.status(door, "akkord.v1.Topics/List", new byte[0]),
+                Code.INVALID_ARGUMENT,
+                "without its message");
     }
 }
