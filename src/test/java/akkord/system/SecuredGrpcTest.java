@@ -31,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ResourceLock("SecuredGrpcTest")
 class SecuredGrpcTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final int CONNECTIONS_MAX = 40;
 
     @TempDir
     static Path folder;
@@ -70,8 +72,10 @@ class SecuredGrpcTest {
                 folder.resolve("node"),
                 secured.option(
                         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                                "super.users=User:admin",
-                        "akkord.grpc.connections.handshake-timeout=8s", "akkord.log-level=debug"));
+                        "super.users=User:admin",
+                        "akkord.grpc.connections.handshake-timeout=8s",
+                        "akkord.grpc.connections.encrypted-max=" + CONNECTIONS_MAX,
+                        "akkord.log-level=debug"));
         tls = ClientSecurity.NONE.withAuthorities(secured.authority().certificate());
         Files.writeString(folder.resolve("password"), SecuredSettings.ADMIN_PASSWORD + "\n");
         halfHandshake =
@@ -235,6 +239,20 @@ class SecuredGrpcTest {
         Path foreign = new Authority(folder.resolve("foreign")).certificate();
         assertThatThrownBy(() -> nodes(ClientSecurity.NONE.withAuthorities(foreign)))
                 .hasMessageStartingWith("TLS with " + node.server() + " failed");
+    }
+
+    @Test
+    void connectionsBeyondTheirShareOfTheHeapAreRefusedUntilOthersHaveEnded() throws IOException {
+        List<Socket> crowd = new ArrayList<>();
+        try {
+            for (int i = 0; i < 2 * CONNECTIONS_MAX; i++)
+                crowd.add(new Socket(
+                        "127.0.0.1", ServerAddress.parse(node.server()).port()));
+            awaitLogged(CONNECTIONS_MAX + " connections with TLS are open");
+        } finally {
+            for (Socket socket : crowd) socket.close();
+        }
+        Eventually.holds("a place", PATIENCE, () -> asAdmin("", "topic list").exitCode() == 0);
     }
 
     @ParameterizedTest

@@ -41,18 +41,16 @@ public final class Passwords {
     }
 
     CompletionStage<Identity> check(String user, String password) {
-        SecurityImage now = users.get();
-        List<ScramCredential> kept = Stream.of(ScramMechanism.values())
-                .flatMap(mechanism -> now.credential(user, mechanism).stream())
-                .toList();
+        List<ScramCredential> kept = credentials(user);
         boolean isKnown = !kept.isEmpty() || configured.containsKey(user);
         if (password.isEmpty())
             return CompletableFuture.failedFuture(AuthenticationException.wrongPassword(user, isKnown));
         String digest = digest(password);
-        if (digest.equals(configured.get(user))
-                || kept.stream().map(confirmed::get).anyMatch(digest::equals))
+        if (digest.equals(configured.get(user)) || isConfirmed(kept, digest))
             return CompletableFuture.completedFuture(Identity.of(user));
         return thread.check(() -> {
+            // After a restart all clients of one user come at once: the first has done the work for those behind it.
+            if (isConfirmed(credentials(user), digest)) return Identity.of(user);
             for (ScramMechanism mechanism : ScramMechanism.values()) {
                 ScramCredential credential = credential(user, mechanism).orElseGet(() -> decoy(user, mechanism));
                 if (!credential.matches(password)) continue;
@@ -61,6 +59,16 @@ public final class Passwords {
             }
             throw AuthenticationException.wrongPassword(user, isKnown);
         });
+    }
+
+    private List<ScramCredential> credentials(String user) {
+        return Stream.of(ScramMechanism.values())
+                .flatMap(mechanism -> credential(user, mechanism).stream())
+                .toList();
+    }
+
+    private boolean isConfirmed(List<ScramCredential> kept, String digest) {
+        return kept.stream().map(confirmed::get).anyMatch(digest::equals);
     }
 
     public Optional<ScramCredential> credential(String user, ScramMechanism mechanism) {

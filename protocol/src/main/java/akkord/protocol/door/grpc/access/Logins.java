@@ -148,7 +148,7 @@ public final class Logins {
     private static RuntimeException refusal(PortConnection connection, Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof RejectedExecutionException)
-            return Status.RESOURCE_EXHAUSTED.withDescription(cause.getMessage()).asRuntimeException();
+            return Status.UNAVAILABLE.withDescription(cause.getMessage()).asRuntimeException();
         if (!(cause instanceof AuthenticationException refused)) return new CompletionException(cause);
         if (connection.isNewRefusal(refused.reason()))
             LOG.info(

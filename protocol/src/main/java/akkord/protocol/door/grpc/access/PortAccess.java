@@ -10,8 +10,8 @@ public interface PortAccess {
      * Finds out who has sent a request: by its header {@code Authorization} (Basic or Bearer), or else by the certificate of its
      * connection. The header {@code client-id} names the client for quotas. The body is not touched.
      *
-     * @return fails with a {@code StatusRuntimeException} that has a sentence: UNAUTHENTICATED, or RESOURCE_EXHAUSTED when too many
-     *     wait for the check of their credentials
+     * @return fails with a {@code StatusRuntimeException} that has a sentence: UNAUTHENTICATED, or UNAVAILABLE, after which clients
+     *     try again, when the credentials cannot be checked now
      */
     CompletionStage<CallerServices> authenticate(HttpRequest request);
 

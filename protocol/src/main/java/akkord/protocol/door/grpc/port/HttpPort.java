@@ -22,12 +22,14 @@ import akka.stream.javadsl.TLSPlacebo;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
 import akkord.protocol.quota.QuotaLedger;
+import akkord.protocol.security.authentication.Strangers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -49,7 +51,8 @@ public final class HttpPort {
     private final PortSettings settings;
     private final Protection protection;
     private final HttpEngines engines;
-    private final UnauthenticatedConnections strangers;
+    private final Strangers<PortConnection> strangers = new Strangers<>();
+    private final AtomicInteger open = new AtomicInteger();
 
     /**
      * @param tls makes the engine of each new connection; empty: no TLS
@@ -66,7 +69,6 @@ public final class HttpPort {
                 system,
                 (akka.http.scaladsl.settings.ServerSettings) server,
                 protection.tls().isPresent());
-        strangers = new UnauthenticatedConnections(settings.unauthenticatedConnectionsMax());
     }
 
     /** Fails with the cause when the address cannot be bound. */
@@ -90,10 +92,19 @@ public final class HttpPort {
         try {
             OptionalLong delayNanos =
                     protection.quotas().connect(socket.remoteAddress().getAddress());
-            if (delayNanos.isPresent()) return serve(socket, Duration.ofNanos(delayNanos.getAsLong()), handler);
+            boolean isFull = protection.tls().isPresent() && open.get() >= settings.encryptedConnectionsMax();
+            if (delayNanos.isPresent() && !isFull) {
+                CompletionStage<Done> ended = serve(socket, Duration.ofNanos(delayNanos.getAsLong()), handler);
+                open.incrementAndGet();
+                return ended.whenComplete((done, never) -> open.decrementAndGet());
+            }
             LOG.info(
-                    "refusing a connection of {} to the gRPC port: it is above the quota on new connections",
-                    socket.remoteAddress());
+                    "refusing a connection of {} to the gRPC port: {}",
+                    socket.remoteAddress(),
+                    isFull
+                            ? settings.encryptedConnectionsMax() + " connections with TLS are open;"
+                                    + " more need a larger heap (AKKORD_HEAP, akkord.grpc.connections.encrypted-max)"
+                            : "it is above the quota on new connections");
         } catch (RuntimeException fault) {
             LOG.error("a connection of {} to the gRPC port cannot be served", socket.remoteAddress(), fault);
         }
@@ -114,7 +125,7 @@ public final class HttpPort {
         if (!delay.isZero()) network = network.initialDelay(delay);
         if (protection.asksForCredentials())
             network = network.mapAsync(1, connection::admit).filter(bytes -> !connection.isClosed());
-        if (protection.asksForCredentials() || engine != null) strangers.add(connection);
+        if (protection.asksForCredentials() || engine != null) addStranger(connection);
         connection.whenAuthenticated().thenRun(() -> strangers.remove(connection));
         BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
                 engine == null ? unencrypted() : encrypted(connection, engine, delay);
@@ -133,6 +144,13 @@ public final class HttpPort {
                     strangers.remove(connection);
                     return Done.done();
                 });
+    }
+
+    private void addStranger(PortConnection connection) {
+        int max = settings.unauthenticatedConnectionsMax();
+        strangers
+                .add(connection, connection.address(), max)
+                .ifPresent(one -> one.close("more than " + max + " connections have not authenticated"));
     }
 
     @SuppressWarnings("unchecked") // what comes out of a BidiFlow is covariant, which only Scala can say

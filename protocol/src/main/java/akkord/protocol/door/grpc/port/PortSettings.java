@@ -8,13 +8,19 @@ record PortSettings(
         int headerBlockBytesMax,
         long unauthenticatedBytesMax,
         int unauthenticatedConnectionsMax,
+        long encryptedConnectionsMax,
         Duration handshakeTimeout) {
+    /** Akka's buffers for TLS, the engine, and the stages of HTTP/2. */
+    private static final long ENCRYPTED_CONNECTION_BYTES = 100 * 1024;
+
     static PortSettings from(Config root) {
         Config port = root.getConfig("akkord.grpc.connections");
+        int encryptedMax = port.getInt("encrypted-max");
         return new PortSettings(
                 Math.toIntExact(port.getBytes("header-block-size-max")),
                 port.getBytes("unauthenticated-size-max"),
                 port.getInt("unauthenticated-max"),
+                encryptedMax > 0 ? encryptedMax : Runtime.getRuntime().maxMemory() / 2 / ENCRYPTED_CONNECTION_BYTES,
                 port.getDuration("handshake-timeout"));
     }
 }

@@ -27,7 +27,7 @@ class PendingLoginsTest {
         for (int count = 0; count < 5; count++) crowd.add(enter("127.0.0.3"));
 
         assertThat(other.isOpen()).isTrue();
-        assertThat(crowd).extracting(Channel::isOpen).containsExactly(false, false, false, true, true);
+        assertThat(crowd).extracting(Channel::isOpen).containsExactly(true, false, false, false, true);
     }
 
     @Test
