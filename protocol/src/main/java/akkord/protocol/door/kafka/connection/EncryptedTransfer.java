@@ -21,33 +21,38 @@ import org.slf4j.LoggerFactory;
 /**
  * Stands between TLS and the {@link Connection}. What is encrypted cannot leave by sendfile, so regions of files are read here, a piece
  * at a time and only as fast as the client takes them: a piece is encrypted while the processor's cache still has it, and a client
- * that does not read holds one piece. Event loop only.
+ * that does not read holds one piece, a small one when the door's memory for unsent answers is full. Event loop only.
  */
 final class EncryptedTransfer extends ChannelDuplexHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(EncryptedTransfer.class);
 
-    /** Eight records of TLS. */
-    private static final int PIECE_BYTES = 128 * 1024;
+    private static final int TLS_RECORD_BYTES = 16 * 1024;
+    private static final int PIECE_BYTES = 8 * TLS_RECORD_BYTES;
 
     private final SslHandler tls;
 
     /** Its buffers count as the channel's unsent bytes. */
     private final PendingWriteQueue waiting;
 
+    private final UnsentAnswers unsentOfAll;
+    private final UnsentAnswers.Share unsent;
+
     private int readOfRegion;
     private int bytesUnderWay;
     private boolean sending;
 
-    private EncryptedTransfer(Channel channel, SslHandler tls) {
+    private EncryptedTransfer(Channel channel, SslHandler tls, UnsentAnswers unsentOfAll) {
         this.tls = tls;
+        this.unsentOfAll = unsentOfAll;
+        this.unsent = unsentOfAll.share();
         this.waiting = new PendingWriteQueue(channel);
     }
 
     /** Adds TLS and this to the pipeline; {@code login} hears of the handshake before anything is read. */
-    static void addTo(Channel channel, ChannelTls keys, Login login) {
+    static void addTo(Channel channel, ChannelTls keys, Login login, UnsentAnswers unsentOfAll) {
         SslHandler tls = keys.server(channel.alloc());
-        channel.pipeline().addLast(tls, new EncryptedTransfer(channel, tls));
+        channel.pipeline().addLast(tls, new EncryptedTransfer(channel, tls, unsentOfAll));
         tls.handshakeFuture().addListener(done -> {
             try {
                 if (done.isSuccess()) login.tlsEstablished(tls.engine().getSession());
@@ -78,7 +83,7 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         if (sending) return;
         sending = true;
         try {
-            while (bytesUnderWay < PIECE_BYTES && !waiting.isEmpty()) {
+            while (bytesUnderWay < pieceBytes() && !waiting.isEmpty()) {
                 if (waiting.current() instanceof SliceRegion region) writePiece(context, region);
                 else context.write(ReferenceCountUtil.retain(waiting.current()), waiting.remove());
             }
@@ -95,11 +100,16 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         context.flush();
     }
 
+    private int pieceBytes() {
+        return unsentOfAll.isFull() ? TLS_RECORD_BYTES : PIECE_BYTES;
+    }
+
     private void writePiece(ChannelHandlerContext context, SliceRegion region) throws IOException {
-        int bytes = (int) Math.min(PIECE_BYTES, region.count() - readOfRegion);
+        int bytes = (int) Math.min(pieceBytes(), region.count() - readOfRegion);
         ByteBuf piece = region.read(context.alloc(), readOfRegion, bytes);
         readOfRegion += bytes;
         bytesUnderWay += bytes;
+        unsent.count(bytesUnderWay);
         boolean isLast = readOfRegion == region.count();
         if (isLast) readOfRegion = 0;
         // The connection takes the end of a region for the news that it has been sent.
@@ -107,6 +117,7 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         context.write(piece, isLast ? waiting.remove() : context.newPromise()).addListener(sent -> {
             region.release();
             bytesUnderWay -= bytes;
+            unsent.count(bytesUnderWay);
             if (!sent.isSuccess()) context.close();
             // In a task of its own: other connections have their turn between two pieces.
             else if (bytesUnderWay == 0 && !waiting.isEmpty())

@@ -151,7 +151,7 @@ public final class Listener {
             if (closing && connections.isEmpty()) allEnded.complete(null);
         });
         if (tls == null) channel.config().setRecvByteBufAllocator(allocator);
-        else EncryptedTransfer.addTo(channel, tls, login);
+        else EncryptedTransfer.addTo(channel, tls, login, memory.unsentAnswers());
         channel.pipeline().addLast(admission, connection);
         if (closing) connection.drainAndClose();
     }
