@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -97,7 +98,9 @@ public final class ChannelTls {
                 .contains(one.getPublicKey().getAlgorithm()));
         if (!isNative || !isUsual) return new Contexts(material, null, null);
         try {
-            SslContextBuilder server = SslContextBuilder.forServer(material.keys())
+            // Without the cache, key and certificates are parsed anew for each handshake.
+            SslContextBuilder server = SslContextBuilder.forServer(
+                            new OpenSslCachingX509KeyManagerFactory(material.keys()))
                     .clientAuth(
                             switch (tls.settings().clientCertificate()) {
                                 case NONE -> ClientAuth.NONE;
