@@ -9,6 +9,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.ActorAttributes;
 import akka.stream.IgnoreComplete$;
 import akka.stream.TLSProtocol.SslTlsInbound;
 import akka.stream.TLSProtocol.SslTlsOutbound;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpPort {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
+    private static final String TLS_DISPATCHER = "akkord.tls-dispatcher";
     private static final String[] APPLICATION_PROTOCOLS = {"h2", "http/1.1"};
 
     private final ActorSystem system;
@@ -76,6 +78,7 @@ public final class HttpPort {
             String host, int port, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         return Tcp.get(system)
                 .bind(host, port, server.getBacklog(), server.getSocketOptions(), false, Optional.empty())
+                .mapAsync(1, this::behindHandshakes)
                 .mapAsyncUnordered(server.getMaxConnections(), socket -> accept(socket, handler))
                 .to(Sink.ignore())
                 .run(system);
@@ -84,6 +87,14 @@ public final class HttpPort {
     /** Waits for the requests in progress, then ends those that are left and all connections. */
     public CompletionStage<?> terminate(Duration deadline) {
         return engines.terminate(deadline);
+    }
+
+    /** Connections are accepted only as fast as TLS gets on: a crowd waits in the system's queue, where it costs nothing and loses no place. */
+    private CompletionStage<Tcp.IncomingConnection> behindHandshakes(Tcp.IncomingConnection socket) {
+        return protection.tls().isEmpty()
+                ? CompletableFuture.completedFuture(socket)
+                : CompletableFuture.supplyAsync(
+                        () -> socket, system.dispatchers().lookup(TLS_DISPATCHER));
     }
 
     /** Never fails: that would end the port. */
@@ -175,7 +186,8 @@ public final class HttpPort {
                         TimeoutException.class,
                         late -> connection.close("it did not finish its handshake or send a request in time"));
         return BidiFlow.fromFlows(Flow.<SslTlsOutbound>create(), decrypted)
-                .atop(TLS.create(() -> engine, IgnoreComplete$.MODULE$));
+                .atop(TLS.create(() -> engine, IgnoreComplete$.MODULE$)
+                        .withAttributes(ActorAttributes.dispatcher(TLS_DISPATCHER)));
     }
 
     private Predicate<ByteString> frames(PortConnection connection) {
