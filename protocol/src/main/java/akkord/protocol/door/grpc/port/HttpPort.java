@@ -9,6 +9,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.ActorAttributes;
 import akka.stream.IgnoreComplete$;
 import akka.stream.TLSProtocol.SslTlsInbound;
 import akka.stream.TLSProtocol.SslTlsOutbound;
@@ -22,12 +23,14 @@ import akka.stream.javadsl.TLSPlacebo;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
 import akkord.protocol.quota.QuotaLedger;
+import akkord.protocol.security.authentication.Strangers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -42,6 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HttpPort {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
+    private static final String TLS_DISPATCHER = "akkord.tls-dispatcher";
     private static final String[] APPLICATION_PROTOCOLS = {"h2", "http/1.1"};
 
     private final ActorSystem system;
@@ -49,7 +53,8 @@ public final class HttpPort {
     private final PortSettings settings;
     private final Protection protection;
     private final HttpEngines engines;
-    private final UnauthenticatedConnections strangers;
+    private final Strangers<PortConnection> strangers = new Strangers<>();
+    private final AtomicInteger open = new AtomicInteger();
 
     /**
      * @param tls makes the engine of each new connection; empty: no TLS
@@ -66,7 +71,6 @@ public final class HttpPort {
                 system,
                 (akka.http.scaladsl.settings.ServerSettings) server,
                 protection.tls().isPresent());
-        strangers = new UnauthenticatedConnections(settings.unauthenticatedConnectionsMax());
     }
 
     /** Fails with the cause when the address cannot be bound. */
@@ -74,6 +78,7 @@ public final class HttpPort {
             String host, int port, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         return Tcp.get(system)
                 .bind(host, port, server.getBacklog(), server.getSocketOptions(), false, Optional.empty())
+                .mapAsync(1, this::behindHandshakes)
                 .mapAsyncUnordered(server.getMaxConnections(), socket -> accept(socket, handler))
                 .to(Sink.ignore())
                 .run(system);
@@ -84,16 +89,33 @@ public final class HttpPort {
         return engines.terminate(deadline);
     }
 
+    /** Connections are accepted only as fast as TLS gets on: a crowd waits in the system's queue, where it costs nothing and loses no place. */
+    private CompletionStage<Tcp.IncomingConnection> behindHandshakes(Tcp.IncomingConnection socket) {
+        return protection.tls().isEmpty()
+                ? CompletableFuture.completedFuture(socket)
+                : CompletableFuture.supplyAsync(
+                        () -> socket, system.dispatchers().lookup(TLS_DISPATCHER));
+    }
+
     /** Never fails: that would end the port. */
     private CompletionStage<Done> accept(
             Tcp.IncomingConnection socket, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         try {
             OptionalLong delayNanos =
                     protection.quotas().connect(socket.remoteAddress().getAddress());
-            if (delayNanos.isPresent()) return serve(socket, Duration.ofNanos(delayNanos.getAsLong()), handler);
+            boolean isFull = protection.tls().isPresent() && open.get() >= settings.encryptedConnectionsMax();
+            if (delayNanos.isPresent() && !isFull) {
+                CompletionStage<Done> ended = serve(socket, Duration.ofNanos(delayNanos.getAsLong()), handler);
+                open.incrementAndGet();
+                return ended.whenComplete((done, never) -> open.decrementAndGet());
+            }
             LOG.info(
-                    "refusing a connection of {} to the gRPC port: it is above the quota on new connections",
-                    socket.remoteAddress());
+                    "refusing a connection of {} to the gRPC port: {}",
+                    socket.remoteAddress(),
+                    isFull
+                            ? settings.encryptedConnectionsMax() + " connections with TLS are open;"
+                                    + " more need a larger heap (AKKORD_HEAP, akkord.grpc.connections.encrypted-max)"
+                            : "it is above the quota on new connections");
         } catch (RuntimeException fault) {
             LOG.error("a connection of {} to the gRPC port cannot be served", socket.remoteAddress(), fault);
         }
@@ -114,7 +136,7 @@ public final class HttpPort {
         if (!delay.isZero()) network = network.initialDelay(delay);
         if (protection.asksForCredentials())
             network = network.mapAsync(1, connection::admit).filter(bytes -> !connection.isClosed());
-        if (protection.asksForCredentials() || engine != null) strangers.add(connection);
+        if (protection.asksForCredentials() || engine != null) addStranger(connection);
         connection.whenAuthenticated().thenRun(() -> strangers.remove(connection));
         BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
                 engine == null ? unencrypted() : encrypted(connection, engine, delay);
@@ -133,6 +155,13 @@ public final class HttpPort {
                     strangers.remove(connection);
                     return Done.done();
                 });
+    }
+
+    private void addStranger(PortConnection connection) {
+        int max = settings.unauthenticatedConnectionsMax();
+        strangers
+                .add(connection, connection.address(), max)
+                .ifPresent(one -> one.close("more than " + max + " connections have not authenticated"));
     }
 
     @SuppressWarnings("unchecked") // what comes out of a BidiFlow is covariant, which only Scala can say
@@ -157,7 +186,8 @@ public final class HttpPort {
                         TimeoutException.class,
                         late -> connection.close("it did not finish its handshake or send a request in time"));
         return BidiFlow.fromFlows(Flow.<SslTlsOutbound>create(), decrypted)
-                .atop(TLS.create(() -> engine, IgnoreComplete$.MODULE$));
+                .atop(TLS.create(() -> engine, IgnoreComplete$.MODULE$)
+                        .withAttributes(ActorAttributes.dispatcher(TLS_DISPATCHER)));
     }
 
     private Predicate<ByteString> frames(PortConnection connection) {
