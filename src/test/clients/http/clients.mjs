@@ -88,6 +88,16 @@ async function aSocketAnswersWhatCameBeforeAMessageThatIsTooLarge() {
   await closed;
 }
 
+async function aLargeRecordComesWholeThroughASocket() {
+  const socket = await open('?from=end');
+  const values = ['🍵'.repeat(100_000), `x${'🍵'.repeat(100_000)}`, 'small'];
+  socket.send(JSON.stringify({ records: values.map((value) => ({ value })) }));
+  const heard = [];
+  while (heard.length < 5) heard.push(await socket.next());
+  assert.ok(heard.filter(({ type }) => type === 'record').every(({ value }, at) => value === values[at]));
+  socket.terminate();
+}
+
 async function aPageOfAnotherSiteGetsNoSocket() {
   await assert.rejects(open('', { origin: 'https://other.example' }), /403/);
 }
@@ -131,6 +141,7 @@ for (const check of [
   anEventSourceGoesOnWhereItsConnectionBroke,
   aSocketWritesAndReadsInOrder,
   aSocketAnswersWhatCameBeforeAMessageThatIsTooLarge,
+  aLargeRecordComesWholeThroughASocket,
   aPageOfAnotherSiteGetsNoSocket,
   http2ServesTheSameAndOutlastsARefusedBody,
 ]) {

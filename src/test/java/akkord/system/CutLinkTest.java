@@ -2,6 +2,7 @@ package akkord.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.system.http.Http;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,12 +101,24 @@ final class CutLinkTest {
             lan.isolate(node);
             last(lasting);
             // clients still reach it, and must not wait there
-            if (!IN_A_SOAK) load.awaitPatience();
+            if (!IN_A_SOAK) {
+                load.awaitPatience();
+                awaitReadiness(load.topic.node(node), 503);
+            }
             lan.heal();
+            if (!IN_A_SOAK) awaitReadiness(load.topic.node(node), 200);
         });
         List<Integer> mayEnd = IN_A_SOAK ? List.of(node) : List.of();
         assertThat(load.removed()).as("only the minority ends, and not at once").isSubsetOf(mayEnd);
         return told;
+    }
+
+    private static void awaitReadiness(RunningNode node, int status) {
+        Http http = new Http(node.server());
+        Eventually.holds(
+                "its readiness is " + status,
+                Http.PATIENCE,
+                () -> http.get("/health/ready").status() == status);
     }
 
     /** How long the fault lasts: part of the fault, nothing is waited for. */

@@ -112,6 +112,21 @@ class HttpConsumersTest {
     }
 
     @Test
+    void whatWasReadOfADeletedTopicIsNotCommittedForTheNextOfItsName() {
+        String partition = "{'partitions':[{'topic':'anew','partition':0}]}";
+        http.produce("anew", 0, 0, 5);
+        try (RestConsumer first = RestConsumer.of(http, "anew")) {
+            first.post("/assignments", partition).succeeded();
+            first.take(5);
+            NODE.delete("anew");
+            http.produce("anew", 0, 100, 110);
+        }
+        try (RestConsumer second = RestConsumer.of(http, "anew").subscribe("anew")) {
+            assertThat(second.take(1)).startsWith(100);
+        }
+    }
+
+    @Test
     void aPatternFindsTopicsThatAreMadeLater() {
         try (RestConsumer consumer = RestConsumer.of(http, "pattern")) {
             consumer.post("/subscription", "{'topic_pattern':'later-.*'}").succeeded();

@@ -57,6 +57,7 @@ final class HttpNode implements BeforeAllCallback, TestWatcher {
                     "-Dakkord.http.body-size-max=2MiB",
                     "-Dakkord.http.bodies-size-max=3MiB",
                     "-Dakkord.http.body-timeout=3s",
+                    "-Dakkord.http.answers-size-max=1MiB",
                     "-Dakkord.http.heartbeat-interval=200ms",
                     "-Dakkord.http.streams-max=" + STREAMS_MAX,
                     "-Dakkord.http.follow.check-interval=100ms",

@@ -4,9 +4,11 @@ import static akkord.system.http.Http.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.Eventually;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -78,6 +80,29 @@ class HttpStreamsTest {
             http.with("Last-Event-ID", events.lastId())
                     .get("/topics/replaced/stream")
                     .refused(410, "another topic");
+        }
+    }
+
+    @Test
+    void recordsThatAreLargerThanAllRoomAreGivenToOneReaderAfterTheOther() throws IOException {
+        String large = "x".repeat(400_000);
+        http.produce("large", 0, 0, 3000);
+        for (int i = 0; i < 2; i++)
+            http.post("/topics/large", "{'records':[{'value':'" + large + "'}]}")
+                    .succeeded();
+        http.produce("large", 0, 3000, 3001);
+        try (Events one = http.events("/topics/large/stream?from=beginning");
+                Events other = http.events("/topics/large/stream?from=beginning");
+                RestConsumer consumer = RestConsumer.of(http, "large").subscribe("large")) {
+            var streams = Stream.of(one, other)
+                    .map(events -> Http.beside(() -> events.records(3003)))
+                    .toList();
+            assertThat(consumer.take(3003)).hasSize(3003).endsWith(2999, 0, 0, 3000);
+            for (var stream : streams) {
+                List<JsonNode> records = Http.await(stream);
+                assertThat(records).map(record -> record.path("offset").asInt()).isEqualTo(Http.numbers(0, 3003));
+                assertThat(records.get(3001).path("value").asText()).isEqualTo(large);
+            }
         }
     }
 

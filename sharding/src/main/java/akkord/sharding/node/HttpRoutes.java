@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akkord.actors.group.core.consumer.TopicRegex;
 import akkord.protocol.door.grpc.GrpcDoor;
 import akkord.protocol.door.grpc.OpenDoor;
+import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpDoor;
 import akkord.protocol.door.http.Route;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The table of all that the gRPC port serves beside gRPC. */
@@ -26,23 +28,26 @@ final class HttpRoutes {
     private HttpRoutes() {}
 
     /** Opens the port. The table is made for the first request, so that no start waits for it. */
-    static CompletionStage<OpenDoor> open(ActorSystem<?> system, GrpcDoor grpc, String advertisedHost, int port) {
+    static CompletionStage<OpenDoor> open(
+            ActorSystem<?> system, GrpcDoor grpc, String advertisedHost, int port, BooleanSupplier isCutOff) {
         CompletableFuture<Void> stopping = new CompletableFuture<>();
         NodeStop.at(system, NodeStop.Step.DRAIN_DOORS, "HTTP streams and consumers", () -> {
             stopping.complete(null);
             return stopping;
         });
-        HttpContext context = new HttpContext(system, grpc.access(), advertisedHost, port, Version.TEXT, stopping);
+        HttpContext context =
+                new HttpContext(system, grpc.access(), advertisedHost, port, Version.TEXT, isCutOff, stopping);
         Supplier<HttpDoor> door = Suppliers.memoize(() -> new HttpDoor(context, all(context)));
         return grpc.open(request -> door.get().answer(request));
     }
 
     private static List<Route> all(HttpContext context) {
         Producers producers = new Producers(context);
+        HeldRecords held = HeldRecords.from(context.config());
         List<Route> routes = new ArrayList<>(TopicRoutes.all());
         routes.addAll(new ProduceRoutes(producers).all());
-        routes.addAll(new FollowRoutes(context, producers).all());
-        routes.addAll(new ConsumerRoutes(context, TopicRegex::names).all());
+        routes.addAll(new FollowRoutes(context, held, producers).all());
+        routes.addAll(new ConsumerRoutes(context, held, TopicRegex::names).all());
         routes.addAll(ConsoleRoutes.all(context.system()));
         return routes;
     }

@@ -266,6 +266,7 @@ final class NodeStart {
                 actors,
                 addresses,
                 listeners,
+                partitions,
                 steps.await("making the gRPC port", grpc),
                 steps.await("making the Kafka port", kafka));
         Reporter ofJournal =
@@ -279,10 +280,11 @@ final class NodeStart {
             ActorSystem<?> actors,
             Addresses addresses,
             KafkaListeners listeners,
+            PartitionPlane partitions,
             GrpcDoor grpc,
             KafkaDoor.Prepared kafka) {
         CompletionStage<OpenDoor> opening =
-                HttpRoutes.open(actors, grpc, settings.advertisedHost(), addresses.grpcPort());
+                HttpRoutes.open(actors, grpc, settings.advertisedHost(), addresses.grpcPort(), partitions::isCutOff);
         CompletionStage<KafkaDoor> beside = KafkaPort.open(actors, kafka, listeners);
         OpenDoor door = steps.await("opening the gRPC port", opening);
         NodeStop.at(actors, Step.CLOSE_DOORS, "gRPC port", door::unbind);

@@ -44,6 +44,7 @@ final class PartitionPlane {
     private final PartitionContext context;
     private final ActorRef<Reconciliation.Command> reconciliation;
     private final Compactor compactor;
+    private volatile boolean isCutOff;
 
     private PartitionPlane(
             NodeSettings settings,
@@ -122,8 +123,13 @@ final class PartitionPlane {
 
     /** See {@link CutOff}. */
     void cutOff(boolean now) {
+        isCutOff = now;
         for (LocalPartition partition : context.registry().all())
             partition.actor().tell(new CutOff(now));
+    }
+
+    boolean isCutOff() {
+        return isCutOff;
     }
 
     /** Stops reconciling and closes every replica, all at once. Fails with a timeout when one does not answer. */

@@ -1,10 +1,8 @@
 package akkord.protocol.door.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.http.javadsl.model.HttpResponse;
-import akkord.protocol.door.grpc.access.PortAccess;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -15,7 +13,7 @@ final class HealthRoutes {
 
     private HealthRoutes() {}
 
-    static List<Route> of(PortAccess access) {
+    static List<Route> of(HttpContext context) {
         return List.of(
                 Route.get("/health/live", "Whether the node answers at all")
                         .answers(HEALTH, Json.TYPE)
@@ -23,12 +21,17 @@ final class HealthRoutes {
                         .to(call -> status("live")),
                 Route.get(
                                 "/health/ready",
-                                "Whether the node has joined its cluster, has opened its logs, and is not stopping")
+                                "Whether the node has joined its cluster, has opened its logs, and is neither cut off nor stopping")
                         .answers(HEALTH, Json.TYPE)
                         .withoutCredentials()
-                        .to(call -> access.isServing()
-                                ? status("ready")
-                                : failedFuture(new HttpError(503, "this node is stopping; ask another one"))));
+                        .to(call -> readiness(context)));
+    }
+
+    private static CompletionStage<HttpResponse> readiness(HttpContext context) {
+        if (!context.access().isServing()) throw new HttpError(503, "this node is stopping; ask another one");
+        if (context.isCutOff().getAsBoolean())
+            throw new HttpError(503, "this node hears most of the others no more; ask another one");
+        return status("ready");
     }
 
     private static CompletionStage<HttpResponse> status(String status) {

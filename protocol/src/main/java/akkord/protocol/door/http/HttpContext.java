@@ -9,15 +9,23 @@ import com.google.common.net.HostAndPort;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the door and its routes know of their node.
  *
  * @param host as it is advertised
+ * @param isCutOff whether the node hears most of the others no more
  * @param stopping completes when the node takes no more connections
  */
 public record HttpContext(
-        ActorSystem<?> system, PortAccess access, String host, int port, String version, CompletionStage<?> stopping) {
+        ActorSystem<?> system,
+        PortAccess access,
+        String host,
+        int port,
+        String version,
+        BooleanSupplier isCutOff,
+        CompletionStage<?> stopping) {
 
     /** The block {@code akkord.http}. */
     public Config config() {

@@ -41,7 +41,7 @@ public final class HttpDoor {
         HttpSettings settings = HttpSettings.from(context.config());
         access = context.access();
         requestsMax = settings.requestsMax();
-        List<Route> all = new ArrayList<>(HealthRoutes.of(access));
+        List<Route> all = new ArrayList<>(HealthRoutes.of(context));
         all.add(OpenApi.route(context, () -> all));
         all.addAll(routes);
         table = new RouteTable(all);

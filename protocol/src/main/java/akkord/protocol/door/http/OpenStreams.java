@@ -3,6 +3,7 @@ package akkord.protocol.door.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.NotUsed;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
@@ -19,7 +20,12 @@ import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,7 +37,6 @@ final class OpenStreams {
     private static final ContentType EVENTS = ContentTypes.parse(ServerEvent.TYPE);
     private static final ByteString FIRST = ByteString.fromString("retry: 1000\n");
     private static final ByteString HEARTBEAT = ByteString.fromString(":\n");
-    private static final int CHUNK_BYTES = 32 << 10;
 
     private final HttpSettings settings;
     private final Bodies bodies;
@@ -50,9 +55,11 @@ final class OpenStreams {
                 .via(stop.<ServerEvent>flow())
                 .recover(last(error -> ServerEvent.of("failure", error.json())))
                 .map(ServerEvent::bytes)
-                .batchWeighted(CHUNK_BYTES, event -> (long) event.size(), event -> event, ByteString::concat)
+                .mapConcat(event -> Iterables.consumingIterable(Pieces.of(event)))
+                .batchWeighted(Pieces.BYTES, event -> (long) event.size(), event -> event, ByteString::concat)
                 .keepAlive(settings.heartbeatInterval(), () -> HEARTBEAT)
-                .prepend(Source.single(FIRST));
+                .prepend(Source.single(FIRST))
+                .backpressureTimeout(settings.answerTimeout());
         return HttpResponse.create()
                 .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
                 .withEntity(HttpEntities.createChunked(EVENTS, bytes));
@@ -72,12 +79,13 @@ final class OpenStreams {
             farewell.set(List.of(Json.bytes(error.json().put("type", "failure"))));
             return List.of();
         };
-        Source<byte[], ?> pushed = counted(unasked)
-                .map(message -> List.<byte[]>of(message))
-                .recover(last(fail))
+        Source<Message, ?> pushed = counted(unasked)
+                .flatMapConcat(OpenStreams::inPieces)
+                .map(message -> List.<Message>of(message))
+                .recover(last(fail.andThen(none -> List.<Message>of())))
                 .mapConcat(messages -> messages)
                 .watchTermination((ignored, ended) -> ended.thenRun(input::shutdown))
-                .concat(Source.<byte[]>never());
+                .concat(Source.<Message>never());
         return upgrade.handleMessagesWith(Flow.<Message>create()
                 .mapAsync(1, message -> receive(message, share).thenApply(whole -> List.<byte[]>of(whole)))
                 .recover(last(fail))
@@ -86,10 +94,27 @@ final class OpenStreams {
                 .via(input.<byte[]>flow())
                 .mapAsync(settings.socketInFlightMax(), message -> answer.apply(message)
                         .whenComplete((answered, failure) -> share.giveBack(message.length)))
+                .map(OpenStreams::whole)
                 .merge(pushed, true)
-                .concatLazy(Source.lazySource(() -> Source.from(farewell.get())))
-                .<Message>map(json -> TextMessage.create(new String(json, UTF_8)))
+                .concatLazy(Source.lazySource(() -> Source.from(farewell.get()).map(OpenStreams::whole)))
+                .backpressureTimeout(settings.answerTimeout())
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> share.close())));
+    }
+
+    private static Message whole(byte[] json) {
+        return TextMessage.create(new String(json, UTF_8));
+    }
+
+    /** Ends only when the socket has taken the last piece, so that one large message is on its way at a time. */
+    private static Source<Message, NotUsed> inPieces(byte[] json) {
+        if (json.length <= Pieces.BYTES) return Source.single(whole(json));
+        Queue<String> pieces =
+                new ArrayDeque<>(Splitter.fixedLength(Pieces.BYTES).splitToList(new String(json, UTF_8)));
+        CompletableFuture<List<Message>> sent = new CompletableFuture<>();
+        Source<String, ?> text = Source.from(Iterables.consumingIterable(pieces))
+                .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> sent.complete(List.of())));
+        return Source.<Message>single(TextMessage.create(text))
+                .concat(Source.completionStage(sent).mapConcat(none -> none));
     }
 
     private static CompletionStage<byte[]> receive(Message message, Bodies.Share share) {

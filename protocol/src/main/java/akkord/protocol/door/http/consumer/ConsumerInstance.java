@@ -3,6 +3,7 @@ package akkord.protocol.door.http.consumer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.topic.TopicCalls;
@@ -10,6 +11,7 @@ import akkord.protocol.door.http.topic.TopicCalls.Bounds;
 import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.collect.Maps;
@@ -48,6 +50,7 @@ final class ConsumerInstance {
     private final ConsumerSettings settings;
     private final ConsumerOptions options;
     private final Turns turns;
+    private final HeldRecords.Share share;
     private final AtomicLong polls = new AtomicLong();
     private final ConsumerPositions positions = new ConsumerPositions();
     /** Of the topics of chosen partitions, by name. */
@@ -59,7 +62,8 @@ final class ConsumerInstance {
     private boolean failsToCommit;
     private boolean isClosed;
 
-    ConsumerInstance(HttpContext context, ConsumerSettings settings, ConsumerOptions options) {
+    ConsumerInstance(HttpContext context, ConsumerSettings settings, ConsumerOptions options, HeldRecords.Share share) {
+        this.share = share;
         this.context = context;
         this.settings = settings;
         this.options = options;
@@ -134,7 +138,7 @@ final class ConsumerInstance {
 
     /** @param offsets the next to read; empty: behind all that was given */
     CompletionStage<Void> commit(TopicCalls topics, Optional<Map<TopicPartition, Long>> offsets) {
-        return turn(() -> commitNow(topics, offsets.orElseGet(positions::uncommitted)));
+        return turn(() -> commitNow(topics, () -> offsets.orElseGet(positions::uncommitted)));
     }
 
     /** Answers as soon as there are records, or with none when the time is over. */
@@ -150,6 +154,7 @@ final class ConsumerInstance {
         polls.incrementAndGet();
         return turns.next(() -> {
             isClosed = true;
+            share.close();
             return leave();
         });
     }
@@ -157,7 +162,6 @@ final class ConsumerInstance {
     private <T> CompletionStage<T> turn(Supplier<CompletionStage<T>> step) {
         return turns.next(() -> {
             if (isClosed) throw ConsumerInstances.unknown(options.name());
-            positions.takeBackUnsent();
             return step.get();
         });
     }
@@ -165,7 +169,7 @@ final class ConsumerInstance {
     /** Each fetch is a turn of its own, so that commits and rebalances come between them. */
     private CompletionStage<Handout> untilRecords(Poll poll) {
         return turn(() -> isOvertaken(poll)
-                        ? completedFuture(Handout.NONE)
+                        ? completedFuture(Handout.none())
                         : prepare(poll.topics()).thenCompose(ready -> fetch(poll)))
                 .thenComposeAsync(
                         records -> {
@@ -183,6 +187,7 @@ final class ConsumerInstance {
         if (subscription == null && positions.assigned().isEmpty())
             throw new HttpError(
                     40903, "this consumer reads nothing yet; post its /subscription or its /assignments first");
+        positions.takeBackUnsent();
         return commitAutomatically(topics)
                 .thenCompose(committed -> checkMembership())
                 .thenCompose(checked -> SteadyTime.millis() >= nextCheckMillis ? checkTopics(topics) : DONE)
@@ -204,7 +209,7 @@ final class ConsumerInstance {
     private CompletionStage<Void> checkTopics(TopicCalls topics) {
         nextCheckMillis = SteadyTime.millis() + settings.checkInterval().toMillis();
         Subscription wanted = subscription;
-        if (wanted == null) return topics.list().thenAccept(this::rewindReplaced);
+        if (wanted == null) return rewindReplaced(topics);
         return topics.list().thenCompose(all -> {
             Set<String> names = new TreeSet<>(all.stream()
                     .map(TopicSummary::getName)
@@ -225,16 +230,22 @@ final class ConsumerInstance {
     }
 
     /** A topic that was deleted and made again is read from its beginning, as members of groups read it. */
-    private void rewindReplaced(List<TopicSummary> all) {
+    private CompletionStage<Void> rewindReplaced(TopicCalls topics) {
         Set<String> read =
                 positions.assigned().stream().map(TopicPartition::topic).collect(Collectors.toSet());
         topicIds.keySet().retainAll(read);
-        for (TopicSummary topic : all) {
-            String before = read.contains(topic.getName()) ? topicIds.put(topic.getName(), topic.getId()) : null;
-            if (before == null || before.equals(topic.getId())) continue;
-            for (TopicPartition partition : positions.assigned())
-                if (partition.topic().equals(topic.getName())) positions.seek(Map.of(partition, 0L));
-        }
+        CompletionStage<Void> all = DONE;
+        for (String name : read)
+            all = all.thenCompose(before -> HttpError.ifFound(() -> topics.describe(name)))
+                    .thenAccept(found -> found.ifPresent(this::rewindIfReplaced));
+        return all;
+    }
+
+    private void rewindIfReplaced(TopicDescription topic) {
+        String before = topicIds.put(topic.getName(), topic.getId());
+        if (before == null || before.equals(topic.getId())) return;
+        for (TopicPartition partition : positions.assigned())
+            if (partition.topic().equals(topic.getName())) positions.rewind(partition);
     }
 
     /** Of chosen partitions; a member is told its positions by the group. */
@@ -258,13 +269,14 @@ final class ConsumerInstance {
                 Math.min(
                         poll.deadlineMillis() - SteadyTime.millis(),
                         settings.fetchWaitMax().toMillis()));
-        FetchRequest.Builder request =
-                FetchRequest.newBuilder().setMaxBytes(poll.bytesMax()).setMaxWaitMs((int) waitMillis);
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setMaxBytes(share.readable(poll.bytesMax()))
+                .setMaxWaitMs((int) waitMillis);
         positions
                 .known()
                 .forEach((partition, offset) ->
                         request.addPartitions(TopicCalls.from(partition, TopicCalls.at(offset))));
-        if (request.getPartitionsCount() == 0) return pause();
+        if (request.getPartitionsCount() == 0 || !share.mayRead()) return pause();
         return poll.topics()
                 .fetch(request)
                 .handle((answers, failure) -> failure != null
@@ -281,13 +293,17 @@ final class ConsumerInstance {
 
     /** A partition that cannot be read is told of only when the others have nothing. */
     private CompletionStage<Handout> take(Poll poll, List<PartitionRecords> answers, List<HttpError> errors) {
+        HeldRecords.Taken held = share.take(answers);
         CompletionStage<Map<TopicPartition, Bounds>> outOfRange =
                 errors.stream().anyMatch(error -> error.status() == 416)
                         ? poll.topics().outOfRange(positions.known())
                         : completedFuture(Map.of());
-        return outOfRange.thenCompose(logs -> {
+        CompletionStage<Handout> handout = outOfRange.thenApply(logs -> {
             reset(logs);
-            Handout taken = isOvertaken(poll) ? Handout.NONE : positions.take(answers, poll.bytesMax());
+            return isOvertaken(poll) ? Handout.none() : positions.take(held.partitions(), poll.bytesMax());
+        });
+        giveBackAfter(handout, held.bytes());
+        return handout.thenCompose(taken -> {
             if (!taken.isEmpty() || errors.isEmpty()) return completedFuture(taken);
             for (HttpError error : errors) if (!TopicCalls.isRecoverable(error)) throw error;
             nextCheckMillis = Long.MIN_VALUE;
@@ -295,15 +311,19 @@ final class ConsumerInstance {
         });
     }
 
+    private void giveBackAfter(CompletionStage<Handout> handout, long heldBytes) {
+        handout.thenCompose(taken -> taken.overWithin(settings.answerTimeout()))
+                .whenComplete((over, failure) -> share.giveBack(heldBytes));
+    }
+
     private CompletionStage<Handout> pause() {
-        return context.after(settings.retryAfter()).thenApply(later -> Handout.NONE);
+        return context.after(settings.retryAfter()).thenApply(later -> Handout.none());
     }
 
     /** As in Kafka's consumer its failure is logged, and the next one makes up for it. */
     private CompletionStage<Void> commitAutomatically(TopicCalls topics) {
-        Map<TopicPartition, Long> offsets = positions.uncommitted();
-        if (!options.commitsItself() || offsets.isEmpty()) return DONE;
-        return DONE.thenCompose(now -> commitNow(topics, offsets))
+        if (!options.commitsItself() || positions.uncommitted().isEmpty()) return DONE;
+        return DONE.thenCompose(now -> commitNow(topics, positions::uncommitted))
                 .handle((committed, failure) -> Optional.ofNullable(failure).map(HttpError::of))
                 .thenAccept(error -> {
                     if (error.isPresent() && !failsToCommit)
@@ -316,11 +336,13 @@ final class ConsumerInstance {
                 });
     }
 
-    private CompletionStage<Void> commitNow(TopicCalls topics, Map<TopicPartition, Long> offsets) {
-        if (membership != null) return membership.commit(offsets);
-        return new GroupOffsets(topics.services(), options.group())
+    /** Who is no member commits by the names of topics, so it looks first whether they are still those that it has read. */
+    private CompletionStage<Void> commitNow(TopicCalls topics, Supplier<Map<TopicPartition, Long>> wanted) {
+        if (membership != null) return membership.commit(wanted.get());
+        return rewindReplaced(topics).thenApply(checked -> wanted.get()).thenCompose(offsets -> new GroupOffsets(
+                        topics.services(), options.group())
                 .commit(offsets)
-                .thenRun(() -> positions.committed(offsets));
+                .thenRun(() -> positions.committed(offsets)));
     }
 
     private CompletionStage<Void> leave() {

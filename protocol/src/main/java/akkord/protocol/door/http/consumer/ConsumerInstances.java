@@ -3,6 +3,7 @@ package akkord.protocol.door.http.consumer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.Cancellable;
+import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.time.SteadyTime;
@@ -34,9 +35,11 @@ final class ConsumerInstances {
 
     private final HttpContext context;
     private final ConsumerSettings settings;
+    private final HeldRecords held;
     private final Map<Key, Entry> entries = new HashMap<>();
 
-    ConsumerInstances(HttpContext context, ConsumerSettings settings) {
+    ConsumerInstances(HttpContext context, ConsumerSettings settings, HeldRecords held) {
+        this.held = held;
         this.context = context;
         this.settings = settings;
         Duration interval = settings.idleTimeout().dividedBy(SWEEPS);
@@ -63,7 +66,7 @@ final class ConsumerInstances {
                     503,
                     "this node has " + entries.size()
                             + " consumers (akkord.http.consumers.instances-max); delete some, or ask another node");
-        entries.put(key, new Entry(new ConsumerInstance(context, settings, options)));
+        entries.put(key, new Entry(new ConsumerInstance(context, settings, options, held.share())));
     }
 
     /** The instance does not expire during the request. */

@@ -1,9 +1,9 @@
 package akkord.protocol.door.http.consumer;
 
-import akka.NotUsed;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
+import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import akkord.protocol.domain.TopicPartition;
@@ -11,10 +11,8 @@ import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.format.RestV2;
-import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.GroupOffset;
-import akkord.protocol.grpc.v1.PartitionRecords;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collection;
@@ -92,22 +90,21 @@ final class ConsumerMessages {
     }
 
     static HttpResponse records(Handout handout, RecordFormat format, boolean withDetails) {
-        Source<ByteString, NotUsed> body = Source.lazySingle(() -> array(handout.claim(), format, withDetails));
+        Source<ByteString, ?> body = Source.unfold(handout, same -> handout.nextPiece(
+                                (partition, record) -> json(partition, record, format, withDetails))
+                        .map(piece -> Pair.create(handout, piece)))
+                .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> handout.drop()));
         return HttpResponse.create()
                 .withEntity(HttpEntities.createChunked(ContentTypes.parse(format.mediaType()), body));
     }
 
-    private static ByteString array(List<PartitionRecords> taken, RecordFormat format, boolean withDetails) {
+    private static ByteString json(
+            TopicPartition partition, FetchedRecord record, RecordFormat format, boolean withDetails) {
         return ByteString.fromArrayUnsafe(Json.write(out -> {
-            out.writeStartArray();
-            for (PartitionRecords partition : taken)
-                for (FetchedRecord record : partition.getRecordsList()) {
-                    out.writeStartObject();
-                    format.writeFields(out, TopicCalls.partition(partition), record);
-                    if (withDetails) RecordFormat.writeDetails(out, record);
-                    out.writeEndObject();
-                }
-            out.writeEndArray();
+            out.writeStartObject();
+            format.writeFields(out, partition, record);
+            if (withDetails) RecordFormat.writeDetails(out, record);
+            out.writeEndObject();
         }));
     }
 

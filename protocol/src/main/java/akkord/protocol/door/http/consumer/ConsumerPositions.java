@@ -1,6 +1,7 @@
 package akkord.protocol.door.http.consumer;
 
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -22,7 +23,7 @@ final class ConsumerPositions {
 
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private final Map<TopicPartition, Long> committed = new HashMap<>();
-    private Handout latest = Handout.NONE;
+    private Handout latest = Handout.none();
 
     /** Partitions that it had before keep their positions. */
     void assign(Collection<TopicPartition> partitions) {
@@ -66,11 +67,25 @@ final class ConsumerPositions {
 
     void seek(Map<TopicPartition, Long> offsets) {
         checkAssigned(offsets.keySet());
+        takeBackUnsent();
         next.putAll(offsets);
     }
 
+    /** For another topic of the same name, of which nothing is read or committed. */
+    void rewind(TopicPartition partition) {
+        seek(Map.of(partition, 0L));
+        committed.remove(partition);
+    }
+
+    /** Whether nothing is given, or on its way, that is not committed. */
+    boolean isAllCommitted() {
+        return committed.entrySet().containsAll(next.entrySet());
+    }
+
+    /** Behind what was given, and before an answer that is still on its way. */
     Map<TopicPartition, Long> uncommitted() {
         Map<TopicPartition, Long> moved = new HashMap<>(next);
+        moved.putAll(latest.unsent());
         moved.entrySet().removeAll(committed.entrySet());
         return moved;
     }
@@ -93,16 +108,10 @@ final class ConsumerPositions {
                 if (left < 0 && (count > 0 || !taken.isEmpty())) break;
             }
             TopicPartition partition = TopicCalls.partition(answer);
-            next.put(
-                    partition,
-                    count == records.size()
-                            ? answer.getNextOffset()
-                            : records.get(count).getOffset());
+            PartitionRecords fitting = HeldRecords.before(answer, count);
+            next.put(partition, fitting.getNextOffset());
             if (count == 0) continue;
-            taken.add(answer.toBuilder()
-                    .clearRecords()
-                    .addAllRecords(records.subList(0, count))
-                    .build());
+            taken.add(fitting);
             assigned.remove(partition);
             assigned.add(partition);
         }
@@ -110,9 +119,8 @@ final class ConsumerPositions {
         return latest;
     }
 
-    /** What was taken last is to be given again, unless a connection has begun to send it. */
+    /** What was taken last is to be given again, unless a connection has taken all of it. */
     void takeBackUnsent() {
-        for (PartitionRecords unsent : latest.claim())
-            next.put(TopicCalls.partition(unsent), unsent.getRecords(0).getOffset());
+        next.putAll(latest.takeBack());
     }
 }

@@ -2,6 +2,7 @@ package akkord.protocol.door.http.consumer;
 
 import akka.http.javadsl.model.HttpResponse;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpCall;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
@@ -35,10 +36,10 @@ public final class ConsumerRoutes {
     private final Function<String, Predicate<String>> patterns;
 
     /** @param patterns the names that match an expression, by the rules that groups have for those */
-    public ConsumerRoutes(HttpContext context, Function<String, Predicate<String>> patterns) {
+    public ConsumerRoutes(HttpContext context, HeldRecords held, Function<String, Predicate<String>> patterns) {
         this.url = context.url();
-        this.settings = ConsumerSettings.from(context.config().getConfig("consumers"));
-        this.instances = new ConsumerInstances(context, settings);
+        this.settings = ConsumerSettings.from(context.config());
+        this.instances = new ConsumerInstances(context, settings, held);
         this.patterns = patterns;
     }
 

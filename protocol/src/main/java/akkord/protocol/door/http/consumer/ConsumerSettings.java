@@ -13,9 +13,11 @@ record ConsumerSettings(
         int pollBytesMax,
         Duration fetchWaitMax,
         Duration retryAfter,
-        Duration checkInterval) {
+        Duration checkInterval,
+        Duration answerTimeout) {
 
-    static ConsumerSettings from(Config consumers) {
+    static ConsumerSettings from(Config http) {
+        Config consumers = http.getConfig("consumers");
         return new ConsumerSettings(
                 consumers.getInt("instances-max"),
                 consumers.getDuration("idle-timeout"),
@@ -25,6 +27,7 @@ record ConsumerSettings(
                 Math.toIntExact(consumers.getBytes("poll-size-max")),
                 consumers.getDuration("fetch-wait-max"),
                 consumers.getDuration("retry-after"),
-                consumers.getDuration("check-interval"));
+                consumers.getDuration("check-interval"),
+                http.getDuration("answer-timeout"));
     }
 }

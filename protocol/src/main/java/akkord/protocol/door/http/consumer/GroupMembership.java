@@ -112,7 +112,7 @@ final class GroupMembership {
         return answer.thenAccept(refusal -> {
             if (!refusal.isEmpty()) throw new HttpError(40903, "the offsets are not committed: " + refusal);
             positions.committed(offsets);
-            if (positions.uncommitted().isEmpty()) releaseIfRevoked();
+            if (positions.isAllCommitted()) releaseIfRevoked();
         });
     }
 
@@ -133,7 +133,7 @@ final class GroupMembership {
         if (response.hasAssigned()) assigned(response.getAssigned());
         else if (response.hasRevoked()) {
             isRevoked = true;
-            if (positions.uncommitted().isEmpty()) releaseIfRevoked();
+            if (positions.isAllCommitted()) releaseIfRevoked();
         }
     }
 

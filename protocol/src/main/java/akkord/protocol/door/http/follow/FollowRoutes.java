@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.NotUsed;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Source;
+import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpCall;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
@@ -28,9 +29,11 @@ public final class FollowRoutes {
     private static final String FROM = "beginning, end, or the next offset of each partition, such as 0:15,1:7";
 
     private final FollowSettings settings;
+    private final HeldRecords held;
     private final Producers producers;
 
-    public FollowRoutes(HttpContext context, Producers producers) {
+    public FollowRoutes(HttpContext context, HeldRecords held, Producers producers) {
+        this.held = held;
         this.settings = FollowSettings.from(context.config().getConfig("follow"));
         this.producers = producers;
     }
@@ -98,8 +101,8 @@ public final class FollowRoutes {
         return topics.describe(call.path("topic")).thenCompose(topic -> {
             boolean isOffsets = !from.equals("beginning") && !from.equals("end");
             StreamPosition position = isOffsets ? StreamPosition.parse(from, topic) : new StreamPosition(topic.getId());
-            TopicTail tail =
-                    new TopicTail(topics, settings, topic.getName(), chosen(call, topic), format(call), position);
+            TopicTail tail = new TopicTail(
+                    topics, settings, held.share(), topic.getName(), chosen(call, topic), format(call), position);
             return from.equals("end") ? tail.fromEnd(topic) : tail.fromPosition(topic);
         });
     }

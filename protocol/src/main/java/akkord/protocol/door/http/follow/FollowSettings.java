@@ -4,12 +4,14 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /** The block {@code akkord.http.follow}, where each is explained. */
-record FollowSettings(int partitionsMax, int fetchBytes, Duration checkInterval, Duration retryAfter) {
+record FollowSettings(
+        int partitionsMax, int fetchBytes, long readAheadBytes, Duration checkInterval, Duration retryAfter) {
 
     static FollowSettings from(Config follow) {
         return new FollowSettings(
                 follow.getInt("partitions-max"),
                 Math.toIntExact(follow.getBytes("fetch-size")),
+                follow.getBytes("read-ahead"),
                 follow.getDuration("check-interval"),
                 follow.getDuration("retry-after"));
     }

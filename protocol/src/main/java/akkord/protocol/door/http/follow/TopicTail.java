@@ -2,10 +2,13 @@ package akkord.protocol.door.http.follow;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.Done;
 import akka.NotUsed;
 import akka.japi.pf.PFBuilder;
+import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.topic.TopicCalls;
@@ -16,30 +19,39 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.TopicDescription;
-import java.time.Duration;
+import com.google.common.collect.Iterables;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Reads a topic for one client without an end, by one FetchStream after the other: the next begins when a partition was refused or
- * the topic has other leaders or more partitions. The position moves only as an event is handed on, so whatever a fetch has read
- * beyond is read again by the next, and nothing else is.
+ * Reads a topic for one client without an end, by one FetchStream after the other: the next begins when a partition was refused, the
+ * topic has other leaders or more partitions, or the client has caught up with what was read ahead. The position moves only as an
+ * event is handed on, so whatever a fetch has read beyond is read again by the next, and nothing else is.
+ *
+ * <p>A fetch never waits for the client, since its stages would hold answers that nobody counts: it is ended instead.
  */
 final class TopicTail {
 
-    private record Located(TopicPartition partition, FetchedRecord record) {}
+    /** Runs when the client has room for an event. */
+    private interface Step extends Supplier<List<StreamEvent>> {}
 
     private final TopicCalls topics;
     private final FollowSettings settings;
+    private final HeldRecords.Share share;
     private final String name;
     private final Set<Integer> chosen;
     private final RecordFormat format;
     private final StreamPosition position;
+    private volatile CompletionStage<?> handedOn = completedFuture(Done.done());
     private volatile boolean isIncomplete;
     private volatile boolean isOutOfRange;
 
@@ -47,12 +59,14 @@ final class TopicTail {
     TopicTail(
             TopicCalls topics,
             FollowSettings settings,
+            HeldRecords.Share share,
             String name,
             Set<Integer> chosen,
             RecordFormat format,
             StreamPosition position) {
         this.topics = topics;
         this.settings = settings;
+        this.share = share;
         this.name = name;
         this.chosen = chosen;
         this.format = format;
@@ -73,27 +87,37 @@ final class TopicTail {
     }
 
     private Source<StreamEvent, NotUsed> events(List<StreamEvent> gaps) {
-        Source<StreamEvent, NotUsed> fetches = Source.single(Duration.ZERO)
-                .concat(Source.repeat(settings.retryAfter()))
-                .flatMapConcat(pause -> Source.single(name)
-                        .initialDelay(pause)
-                        .mapAsync(1, topics::describe)
-                        .flatMapConcat(this::resume));
-        return Source.from(gaps)
-                .concat(Source.single(StreamEvent.start(position)))
-                .concatLazy(fetches);
+        Source<Queue<Step>, NotUsed> fetches = Source.repeat(name)
+                .flatMapConcat(again -> Source.completionStage(handedOn).flatMapConcat(all -> next()));
+        return Source.single(steps(gaps))
+                .concat(Source.single(steps(List.of(StreamEvent.start(position)))))
+                .concatLazy(fetches)
+                .buffer(Integer.MAX_VALUE, OverflowStrategy.backpressure())
+                .mapConcat(Iterables::consumingIterable)
+                .mapConcat(Step::get)
+                .watchTermination((ignored, ended) -> {
+                    ended.whenComplete((done, failure) -> share.close());
+                    return NotUsed.getInstance();
+                });
     }
 
-    private Source<StreamEvent, NotUsed> resume(TopicDescription topic) {
+    private Source<Queue<Step>, NotUsed> next() {
+        boolean pauses = isIncomplete || !share.mayRead();
+        isIncomplete = false;
+        return pauses
+                ? Source.single(steps(List.of())).initialDelay(settings.retryAfter())
+                : Source.single(name).mapAsync(1, topics::describe).flatMapConcat(this::resume);
+    }
+
+    private Source<Queue<Step>, NotUsed> resume(TopicDescription topic) {
         position.checkIsIn(topic);
         CompletionStage<List<StreamEvent>> gaps = isOutOfRange ? skipDeleted(topic) : completedFuture(List.of());
         isOutOfRange = false;
-        isIncomplete = false;
         return Source.completionStage(gaps)
-                .flatMapConcat(told -> Source.from(told).concatLazy(fetch(topic)));
+                .flatMapConcat(told -> Source.single(steps(told)).concatLazy(fetch(topic)));
     }
 
-    private Source<StreamEvent, ?> fetch(TopicDescription topic) {
+    private Source<Queue<Step>, ?> fetch(TopicDescription topic) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(settings.fetchBytes());
         for (TopicPartition partition : partitions(topic))
             request.addPartitions(TopicCalls.from(
@@ -104,9 +128,9 @@ final class TopicTail {
                         .matchAny(this::failed)
                         .build())
                 .merge(untilOutdated(topic), true)
-                .mapConcat(FetchResponse::getPartitionsList)
-                .mapConcat(this::records)
-                .map(this::event);
+                .map(answer -> share.take(answer.getPartitionsList()))
+                .takeWhile(taken -> taken.isAll() && share.bytes() < settings.readAheadBytes(), true)
+                .map(this::steps);
     }
 
     /** Gives nothing. Until it ends, the partitions that can be read are read on. */
@@ -118,17 +142,44 @@ final class TopicTail {
                 .mapConcat(same -> List.<FetchResponse>of());
     }
 
-    private List<Located> records(PartitionRecords answer) {
-        if (answer.hasError()) refused(HttpError.of(answer.getError()));
-        TopicPartition partition = TopicCalls.partition(answer);
-        return answer.getRecordsList().stream()
-                .map(record -> new Located(partition, record))
-                .toList();
+    private Queue<Step> steps(List<StreamEvent> events) {
+        Queue<Step> steps = new ArrayDeque<>();
+        steps.add(() -> events);
+        return ended(steps, 0);
     }
 
-    private StreamEvent event(Located next) {
-        position.move(next.partition().partition(), next.record().getOffset() + 1);
-        return StreamEvent.record(position, format, next.partition(), next.record());
+    private Queue<Step> steps(HeldRecords.Taken taken) {
+        Queue<Step> steps = new ArrayDeque<>();
+        for (PartitionRecords answer : taken.partitions()) {
+            TopicPartition partition = TopicCalls.partition(answer);
+            long nextOffset = answer.getNextOffset();
+            for (FetchedRecord record : answer.getRecordsList()) steps.add(() -> List.of(event(partition, record)));
+            if (answer.hasError()) refused(HttpError.of(answer.getError()));
+            else steps.add(() -> passTo(partition, nextOffset));
+        }
+        return ended(steps, taken.bytes());
+    }
+
+    private Queue<Step> ended(Queue<Step> steps, long heldBytes) {
+        CompletableFuture<Done> all = new CompletableFuture<>();
+        handedOn = all;
+        steps.add(() -> {
+            share.giveBack(heldBytes);
+            all.complete(Done.done());
+            return List.of();
+        });
+        return steps;
+    }
+
+    private StreamEvent event(TopicPartition partition, FetchedRecord record) {
+        position.move(partition.partition(), record.getOffset() + 1);
+        return StreamEvent.record(position, format, partition, record);
+    }
+
+    /** Over what is not for the client: markers, aborted records, and the holes of compaction. */
+    private List<StreamEvent> passTo(TopicPartition partition, long offset) {
+        position.move(partition.partition(), offset);
+        return List.of();
     }
 
     private FetchResponse failed(Throwable failure) {

@@ -1,0 +1,165 @@
+package akkord.protocol.door.http;
+
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.typesafe.config.Config;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Bounds the memory of records that were read for clients and are not sent yet. What finds no room is dropped and read again later.
+ *
+ * <p>Every reader has a least share, so that small records go on whoever stalls. Half of the room is for reading more than that, and
+ * the rest for single records that are larger. Any thread.
+ */
+public final class HeldRecords {
+
+    /** A record is there as its bytes, as JSON, and for a WebSocket as a string. */
+    private static final int COPIES = 3;
+
+    private static final int OBJECTS_BYTES = 256;
+
+    private final long bytesMax;
+    private final long leastBytes;
+
+    /** Beyond the least shares. */
+    private long heldBytes;
+
+    /**
+     * What there is room for of a fetch's answer, with each partition's next offset behind just that.
+     *
+     * @param bytes to be given back when it is sent
+     */
+    public record Taken(List<PartitionRecords> partitions, long bytes, boolean isAll) {}
+
+    public HeldRecords(long bytesMax, long leastBytes) {
+        this.bytesMax = bytesMax;
+        this.leastBytes = leastBytes;
+    }
+
+    /** @param http the block {@code akkord.http} */
+    public static HeldRecords from(Config http) {
+        return new HeldRecords(http.getBytes("answers-size-max"), http.getBytes("answer-size-least"));
+    }
+
+    public Share share() {
+        return new Share();
+    }
+
+    private static long weight(FetchedRecord record) {
+        return COPIES * (long) record.getSerializedSize() + OBJECTS_BYTES * (1L + record.getHeadersCount());
+    }
+
+    /** Keys and values are views of all that was read from the log with them. */
+    private static PartitionRecords copy(PartitionRecords records) {
+        try {
+            return PartitionRecords.parseFrom(records.toByteArray());
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException("protobuf reads what it writes", impossible);
+        }
+    }
+
+    /** What one stream or one consumer holds. */
+    public final class Share {
+        private long bytes;
+        private long reservedBytes;
+
+        /** Of the record that has found no room. */
+        private long wantedBytes;
+
+        private boolean isClosed;
+
+        /** False while reading would be in vain. Room for a large record is kept until the next {@link #take}. */
+        public boolean mayRead() {
+            synchronized (HeldRecords.this) {
+                if (wantedBytes == 0) return true;
+                if (heldBytes >= bytesMax) return false;
+                add(wantedBytes);
+                reservedBytes += wantedBytes;
+                wantedBytes = 0;
+                return true;
+            }
+        }
+
+        /** How many bytes of the log are worth reading now. */
+        public int readable(int askedBytes) {
+            synchronized (HeldRecords.this) {
+                return (int) Math.max(1, Math.min(askedBytes, room() / COPIES));
+            }
+        }
+
+        public long bytes() {
+            synchronized (HeldRecords.this) {
+                return bytes;
+            }
+        }
+
+        public Taken take(List<PartitionRecords> fetched) {
+            long all = OBJECTS_BYTES * (long) fetched.size();
+            long first = 0;
+            for (PartitionRecords answer : fetched)
+                for (FetchedRecord record : answer.getRecordsList()) {
+                    all += weight(record);
+                    if (first == 0) first = weight(record);
+                }
+            long granted = grant(first, all);
+            List<PartitionRecords> taken = new ArrayList<>();
+            long left = granted;
+            for (PartitionRecords answer : fetched) {
+                List<FetchedRecord> records = answer.getRecordsList();
+                int count = 0;
+                while (count < records.size() && (left -= weight(records.get(count))) >= 0) count++;
+                taken.add(copy(before(answer, count)));
+            }
+            return new Taken(taken, granted, left >= 0);
+        }
+
+        public void giveBack(long less) {
+            synchronized (HeldRecords.this) {
+                add(-less);
+            }
+        }
+
+        /** Gives back all, also what is taken later. */
+        public void close() {
+            synchronized (HeldRecords.this) {
+                add(-bytes);
+                isClosed = true;
+            }
+        }
+
+        private long grant(long first, long all) {
+            synchronized (HeldRecords.this) {
+                boolean isReserved = first <= reservedBytes;
+                add(-reservedBytes);
+                reservedBytes = 0;
+                long granted = Math.min(all, room());
+                if (first > granted) granted = isReserved || (bytes == 0 && heldBytes < bytesMax) ? first : 0;
+                wantedBytes = first > granted ? first : 0;
+                add(granted);
+                return granted;
+            }
+        }
+
+        private long room() {
+            return Math.max(0, leastBytes - bytes) + Math.max(0, bytesMax / 2 - heldBytes) / 2;
+        }
+
+        private void add(long more) {
+            if (isClosed) return;
+            heldBytes += Math.max(leastBytes, bytes + more) - Math.max(leastBytes, bytes);
+            bytes += more;
+        }
+    }
+
+    /** The first {@code count} records of it, and the next offset behind these. */
+    public static PartitionRecords before(PartitionRecords answer, int count) {
+        if (count == answer.getRecordsCount()) return answer;
+        return answer.toBuilder()
+                .clearRecords()
+                .addAllRecords(answer.getRecordsList().subList(0, count))
+                .setNextOffset(answer.getRecords(count).getOffset())
+                .build();
+    }
+}

@@ -1,0 +1,24 @@
+package akkord.protocol.door.http;
+
+import akka.util.ByteString;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/** Several stages between a route and its socket hold one element each, which {@link HeldRecords} does not see: these are small. */
+public final class Pieces {
+
+    public static final int BYTES = 8 << 10;
+
+    private Pieces() {}
+
+    /** Copies, since a slice would keep the whole. */
+    public static Queue<ByteString> of(ByteString whole) {
+        Queue<ByteString> pieces = new ArrayDeque<>(1 + whole.size() / BYTES);
+        if (whole.size() <= BYTES) pieces.add(whole);
+        else
+            for (int from = 0; from < whole.size(); from += BYTES)
+                pieces.add(ByteString.fromArrayUnsafe(
+                        whole.slice(from, from + BYTES).toArray()));
+        return pieces;
+    }
+}
