@@ -31,7 +31,7 @@ final class HttpRoutes {
     static CompletionStage<OpenDoor> open(
             ActorSystem<?> system, GrpcDoor grpc, String advertisedHost, int port, BooleanSupplier isCutOff) {
         CompletableFuture<Void> stopping = new CompletableFuture<>();
-        NodeStop.at(system, NodeStop.Step.DRAIN_DOORS, "HTTP streams and consumers", () -> {
+        NodeStop.at(system, NodeStop.Step.DRAIN_DOORS, "HTTP streams", () -> {
             stopping.complete(null);
             return stopping;
         });
@@ -47,7 +47,10 @@ final class HttpRoutes {
         List<Route> routes = new ArrayList<>(TopicRoutes.all());
         routes.addAll(new ProduceRoutes(producers).all());
         routes.addAll(new FollowRoutes(context, held, producers).all());
-        routes.addAll(new ConsumerRoutes(context, held, TopicRegex::names).all());
+        ConsumerRoutes consumers = new ConsumerRoutes(context, held, TopicRegex::names);
+        // in the next step the node asks groups nothing any more
+        NodeStop.at(context.system(), NodeStop.Step.HAND_OVER, "HTTP consumers", consumers::close);
+        routes.addAll(consumers.all());
         routes.addAll(ConsoleRoutes.all(context.system()));
         return routes;
     }

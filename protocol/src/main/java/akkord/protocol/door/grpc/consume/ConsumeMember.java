@@ -361,11 +361,13 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         if (phase == Phase.ENDED) return;
         phase = Phase.ENDED;
         rounds.next();
-        answers.end(why);
         Reading open = reading;
         if (open != null) open.stop();
         Membership left = membership;
-        if (left != null) left.leave();
+        var gone = left == null ? null : left.leave();
+        // to a member that fetches for itself the stream's end says that it has left
+        if (gone == null || withRecords || why != null) answers.end(why);
+        else rounds.whenAnswered(gone, (answer, failed) -> answers.end(null));
     }
 
     private Behavior<MemberMessage> onSaidAll() {

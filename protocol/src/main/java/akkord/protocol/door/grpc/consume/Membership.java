@@ -236,10 +236,10 @@ final class Membership {
     }
 
     /** Static members keep their places for as long as their sessions last. */
-    void leave() {
-        if (memberId.isEmpty() || instanceId != null) return;
+    CompletionStage<?> leave() {
+        if (memberId.isEmpty() || instanceId != null) return CompletableFuture.allOf();
         GroupRequest.Leave leave =
                 new GroupRequest.Leave(List.of(new GroupRequest.Leaver(memberId, null, "the stream has ended")));
-        this.<GroupReply.Left>ask(replyTo -> new GroupCommand.Leave(leave, replyTo));
+        return this.<GroupReply.Left>ask(replyTo -> new GroupCommand.Leave(leave, replyTo));
     }
 }

@@ -8,9 +8,12 @@ import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -36,29 +39,34 @@ final class ConsumerInstances {
     private final HttpContext context;
     private final ConsumerSettings settings;
     private final HeldRecords held;
+    private final Cancellable sweeps;
     private final Map<Key, Entry> entries = new HashMap<>();
+    private boolean isClosed;
 
     ConsumerInstances(HttpContext context, ConsumerSettings settings, HeldRecords held) {
         this.held = held;
         this.context = context;
         this.settings = settings;
         Duration interval = settings.idleTimeout().dividedBy(SWEEPS);
-        Cancellable sweeps = context.system()
+        sweeps = context.system()
                 .scheduler()
                 .scheduleWithFixedDelay(
                         interval,
                         interval,
                         () -> closeAll(this::isIdle),
                         context.system().executionContext());
-        context.stopping().thenRun(() -> {
-            sweeps.cancel();
-            closeAll(entry -> true);
-        });
+    }
+
+    /** Completes when all have left their groups. */
+    synchronized CompletionStage<Void> close() {
+        isClosed = true;
+        sweeps.cancel();
+        return closeAll(entry -> true);
     }
 
     synchronized void create(String principal, ConsumerOptions options) {
         Key key = new Key(principal, options.group(), options.name());
-        if (!context.access().isServing()) throw new HttpError(503, "this node is stopping; ask another one");
+        if (isClosed) throw new HttpError(503, "this node is stopping; ask another one");
         if (entries.containsKey(key))
             throw new HttpError(40902, "this node has a consumer \"" + key.name() + "\" in that group already");
         if (entries.size() >= settings.instancesMax())
@@ -108,12 +116,14 @@ final class ConsumerInstances {
                         >= settings.idleTimeout().toMillis();
     }
 
-    private synchronized void closeAll(Predicate<Entry> which) {
+    private synchronized CompletionStage<Void> closeAll(Predicate<Entry> which) {
+        List<CompletableFuture<Void>> closed = new ArrayList<>();
         for (Iterator<Entry> all = entries.values().iterator(); all.hasNext(); ) {
             Entry entry = all.next();
             if (!which.test(entry)) continue;
             all.remove();
-            entry.instance.close();
+            closed.add(entry.instance.close().toCompletableFuture());
         }
+        return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));
     }
 }

@@ -43,6 +43,11 @@ public final class ConsumerRoutes {
         this.patterns = patterns;
     }
 
+    /** For a node that stops. Completes when its consumers have left their groups, which then wait for no session to end. */
+    public CompletionStage<Void> close() {
+        return instances.close();
+    }
+
     public List<Route> all() {
         return List.of(
                 post("/consumers/{group}", "Makes a consumer instance on this node", ConsumerOptions.SCHEMA)
