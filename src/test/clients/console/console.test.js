@@ -103,7 +103,7 @@ step('a rebalance is watched: who, why, what moved, how long', async (t) => {
   }
   await see(/bert.* join/, region('Rebalances'));
   await see(/took \d/, region('Rebalances'));
-  await see('bert', region('Members'));
+  await see(/bert#\w{6}/, region('Members'));
   assert.equal(await planted(), 0);
   await press('Reset offsets');
   await see('The group has 2 members.');

@@ -12,7 +12,11 @@ import java.net.Socket;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -77,8 +81,11 @@ class HttpConsumersTest {
                     read.addAll(first.poll(1));
                     return first.partitions() == 1 && second.partitions() == 1;
                 });
-                read.addAll(first.take(1));
-                read.addAll(second.take(1));
+                Eventually.holds("all is read", Http.PATIENCE, () -> {
+                    read.addAll(first.poll(1 << 20));
+                    read.addAll(second.poll(1 << 20));
+                    return read.size() >= 4000;
+                });
             }
         }
         assertThat(read.stream().filter(n -> n < 2000).toList()).isEqualTo(numbers(0, 2000));
@@ -123,6 +130,36 @@ class HttpConsumersTest {
         }
         try (RestConsumer second = RestConsumer.of(http, "anew").subscribe("anew")) {
             assertThat(second.take(1)).startsWith(100);
+        }
+    }
+
+    @Test
+    void nobodyIsGivenAbortedRecordsOrMovedPastAnOpenTransaction() throws IOException {
+        NODE.create("ledger", 1);
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", NODE.node().kafkaServer(), "transactional.id", "ledger");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                RestConsumer consumer = RestConsumer.of(http, "ledger").subscribe("ledger");
+                Events events = http.events("/topics/ledger/stream?from=beginning")) {
+            producer.initTransactions();
+            for (int value = 0; value < 3; value++) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("ledger", Integer.toString(value)));
+                producer.flush();
+                if (value == 0) producer.commitTransaction();
+                if (value == 1) producer.abortTransaction();
+            }
+            http.produce("ledger", 0, 3, 4);
+            assertThat(consumer.take(1)).containsExactly(0);
+            Eventually.holds(
+                    "the group stands before the open transaction",
+                    Http.PATIENCE,
+                    () -> consumer.poll(1).isEmpty() && committed(consumer).equals(List.of("4")));
+
+            producer.commitTransaction();
+
+            assertThat(consumer.take(2)).containsExactly(2, 3);
+            assertThat(events.numbers(3)).containsExactly(0, 2, 3);
         }
     }
 

@@ -24,7 +24,10 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Walks all routes that the node describes, so that a new one is refused to strangers or is named here. */
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(HttpNode.LOCK)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HttpRightsTest {
 
     /** The name of a topic, a group and a consumer that are the administrator's. */
@@ -173,6 +177,17 @@ class HttpRightsTest {
             guest.get(consumer.base() + "/records").refused(40301, "");
             guest.post("/topics/lent", "{'records':[{}]}").refused(40301, "");
         }
+    }
+
+    /** The last test, since it ends the node. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aNodeThatStopsTakesItsConsumersOutOfTheirGroups() {
+        RestConsumer.of(admin, "stopped").subscribe(SECRET).take(1);
+
+        node.stop();
+
+        assertThat(node.logTail()).containsPattern("group stopped rebalances: member \\S+ left");
     }
 
     private static Http.Answer send(Http as, Description.Operation operation) {

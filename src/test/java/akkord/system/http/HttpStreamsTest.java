@@ -107,6 +107,16 @@ class HttpStreamsTest {
     }
 
     @Test
+    void aPartitionWithMoreThanThereIsRoomForDoesNotKeepTheOthersWaiting() throws IOException {
+        NODE.create("turns", 2);
+        http.produce("turns", 0, 0, 20_000);
+        http.produce("turns", 1, -1, 0);
+        try (Events events = http.events("/topics/turns/stream?from=beginning")) {
+            assertThat(events.numbers(10_000)).contains(-1);
+        }
+    }
+
+    @Test
     void tooManyTabsAreTurnedAwayWhileAllElseGoesOnAndClosedOnesMakeRoom() throws IOException {
         NODE.create("tabs", 1);
         for (int round = 0; round < 2; round++) {

@@ -106,6 +106,14 @@ class NodeInSightTest {
     }
 
     @Test
+    void aPartitionWithJustEnoughReplicasIsAtTheMinimumAndNotUnderIt() {
+        Scrape now = Scrape.of(node);
+        assertThat(List.of("underminisr", "atminisr", "underreplicated"))
+                .map(name -> now.sum("kafka_cluster_partition_" + name + "{topic=\"counted\""))
+                .containsExactly(0.0, 1.0, 0.0);
+    }
+
+    @Test
     void theTrafficOfGrpcIsCountedAndGoesWithItsTopic() {
         node.run("one\ntwo\n".getBytes(UTF_8), "produce", "passing").succeeded();
         node.run("consume", "passing", "--from-beginning").succeeded();

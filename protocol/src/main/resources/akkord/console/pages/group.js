@@ -16,7 +16,8 @@ const PARTITIONS_SHOWN = 24;
 const REBALANCES_SHOWN = 30;
 
 const placeOf = ({ topic, partition }) => `${topic}-${partition}`;
-const nameOf = (member) => member.instanceId || member.clientId || member.id;
+/** As in rebalances: clients of one kind have the same name, and the end of the id tells them apart. */
+const nameOf = (member) => member.instanceId || `${member.clientId}#${member.id.slice(-6)}`;
 
 export function Group({ name }) {
   const { data: described, error } = usePoll('Groups/Describe', { name }, EVERY_MS);

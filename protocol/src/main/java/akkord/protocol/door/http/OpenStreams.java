@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -59,7 +60,9 @@ final class OpenStreams {
                 .batchWeighted(Pieces.BYTES, event -> (long) event.size(), event -> event, ByteString::concat)
                 .keepAlive(settings.heartbeatInterval(), () -> HEARTBEAT)
                 .prepend(Source.single(FIRST))
-                .backpressureTimeout(settings.answerTimeout());
+                .backpressureTimeout(settings.answerTimeout())
+                // no fault of the node's; the client drops half an event, and comes again
+                .recoverWithRetries(1, TimeoutException.class, Source::empty);
         return HttpResponse.create()
                 .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
                 .withEntity(HttpEntities.createChunked(EVENTS, bytes));

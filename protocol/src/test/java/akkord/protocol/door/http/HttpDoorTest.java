@@ -3,36 +3,78 @@ package akkord.protocol.door.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.NotUsed;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
+import akka.stream.javadsl.Source;
 import akkord.protocol.door.grpc.access.CallerServices;
 import akkord.protocol.door.grpc.access.PortAccess;
+import akkord.protocol.door.http.produce.ProduceRoutes;
+import akkord.protocol.door.http.produce.Producers;
+import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.grpc.v1.RecordPosition;
+import akkord.protocol.security.Caller;
 import com.typesafe.config.ConfigFactory;
+import java.net.InetAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The door with one route, which answers when the test says so. All of it runs on the test's thread. */
+/** The door with routes that answer when the test says so. */
 class HttpDoorTest {
 
-    private static final ActorTestKit KIT = ActorTestKit.create(
-            ConfigFactory.parseString("akkord.http.requests-max = 2").withFallback(ConfigFactory.load()));
+    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(
+                    "akkord.http { requests-max = 2, produce { elements-max = 3, waiting-elements-max = 3 } }")
+            .withFallback(ConfigFactory.load()));
 
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
     private boolean isCutOff;
+    private final HttpContext context =
+            new HttpContext(KIT.system(), new Access(), "node", 8080, "0", () -> isCutOff, new CompletableFuture<>());
     private final HttpDoor door = new HttpDoor(
-            new HttpContext(KIT.system(), new Access(), "node", 8080, "0", () -> isCutOff, new CompletableFuture<>()),
-            List.of(Route.get("/work", "").answers(200).to(call -> work)));
+            context,
+            List.of(
+                    Route.get("/work", "").answers(200).to(call -> work),
+                    new ProduceRoutes(new Producers(context)).all().get(0)));
 
     /** Users are let in at once, and the others wait for ever. */
-    private static final class Access implements PortAccess {
+    private final class Access implements PortAccess, CallerServices, Producer {
+        @Override
+        public Caller caller() {
+            return Caller.anonymous(InetAddress.getLoopbackAddress());
+        }
+
+        @Override
+        public <S> S service(Class<S> service) {
+            return service.cast(this);
+        }
+
+        @Override
+        public CompletionStage<ProduceResponse> produce(ProduceRequest request) {
+            throw new AssertionError("HTTP writes by streams");
+        }
+
+        @Override
+        public Source<ProduceResponse, NotUsed> produceStream(Source<ProduceRequest, NotUsed> requests) {
+            return requests.mapAsync(
+                    1,
+                    request -> work.thenApply(done -> ProduceResponse.newBuilder()
+                            .addAllPositions(
+                                    Collections.nCopies(request.getRecordsCount(), RecordPosition.getDefaultInstance()))
+                            .build()));
+        }
+
         @Override
         public CompletionStage<CallerServices> authenticate(HttpRequest request) {
-            return request.getHeader("User").isPresent() ? completedFuture(null) : new CompletableFuture<>();
+            return request.getHeader("User").isPresent() ? completedFuture(this) : new CompletableFuture<>();
         }
 
         @Override
@@ -70,6 +112,16 @@ class HttpDoorTest {
     }
 
     @Test
+    void onlySoManyRecordsWaitForTheirLeadersHoweverSmallTheyAre() {
+        CompletableFuture<Integer> waiting = post("{},{},{}");
+        assertThat(post("{}")).isCompletedWithValue(503);
+
+        work.complete(HttpResponse.create());
+        assertThat(waiting.join()).isEqualTo(200);
+        assertThat(post("{},{},{}").join()).isEqualTo(200);
+    }
+
+    @Test
     void aNodeThatIsCutOffLivesAndIsNotReady() {
         isCutOff = true;
         assertThat(status("/health/ready")).isCompletedWithValue(503);
@@ -79,8 +131,17 @@ class HttpDoorTest {
         assertThat(status("/health/ready")).isCompletedWithValue(200);
     }
 
+    private CompletableFuture<Integer> post(String records) {
+        return status(HttpRequest.POST("http://node/topics/t")
+                .withEntity(ContentTypes.APPLICATION_JSON, "{\"records\":[" + records + "]}"));
+    }
+
     private CompletableFuture<Integer> status(String path) {
-        return door.answer(HttpRequest.GET("http://node" + path).addHeader(RawHeader.create("User", "ada")))
+        return status(HttpRequest.GET("http://node" + path));
+    }
+
+    private CompletableFuture<Integer> status(HttpRequest request) {
+        return door.answer(request.addHeader(RawHeader.create("User", "ada")))
                 .thenApply(response -> response.status().intValue())
                 .toCompletableFuture();
     }

@@ -22,6 +22,7 @@ import akkord.protocol.grpc.v1.TopicDescription;
 import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,11 @@ final class TopicTail {
     private final Set<Integer> chosen;
     private final RecordFormat format;
     private final StreamPosition position;
+
+    /** Who was read last comes last in the next fetch, so that a busy partition does not keep the others waiting. */
+    private final Map<TopicPartition, Long> readAt = new HashMap<>();
+
+    private long reads;
     private volatile CompletionStage<?> handedOn = completedFuture(Done.done());
     private volatile boolean isIncomplete;
     private volatile boolean isOutOfRange;
@@ -92,6 +98,9 @@ final class TopicTail {
         return Source.single(steps(gaps))
                 .concat(Source.single(steps(List.of(StreamEvent.start(position)))))
                 .concatLazy(fetches)
+                .recover(new PFBuilder<Throwable, Queue<Step>>()
+                        .matchAny(TopicTail::failing)
+                        .build())
                 .buffer(Integer.MAX_VALUE, OverflowStrategy.backpressure())
                 .mapConcat(Iterables::consumingIterable)
                 .mapConcat(Step::get)
@@ -118,8 +127,11 @@ final class TopicTail {
     }
 
     private Source<Queue<Step>, ?> fetch(TopicDescription topic) {
-        FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(settings.fetchBytes());
-        for (TopicPartition partition : partitions(topic))
+        FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(share.readable(settings.fetchBytes()));
+        List<TopicPartition> inTurn = partitions(topic).stream()
+                .sorted(Comparator.comparing(partition -> readAt.getOrDefault(partition, 0L)))
+                .toList();
+        for (TopicPartition partition : inTurn)
             request.addPartitions(TopicCalls.from(
                     partition,
                     position.offset(partition.partition()).map(TopicCalls::at).orElse(TopicCalls.EARLIEST)));
@@ -153,11 +165,21 @@ final class TopicTail {
         for (PartitionRecords answer : taken.partitions()) {
             TopicPartition partition = TopicCalls.partition(answer);
             long nextOffset = answer.getNextOffset();
+            if (answer.getRecordsCount() > 0) readAt.put(partition, ++reads);
             for (FetchedRecord record : answer.getRecordsList()) steps.add(() -> List.of(event(partition, record)));
             if (answer.hasError()) refused(HttpError.of(answer.getError()));
             else steps.add(() -> passTo(partition, nextOffset));
         }
         return ended(steps, taken.bytes());
+    }
+
+    /** Behind what was read before. */
+    private static Queue<Step> failing(Throwable failure) {
+        Queue<Step> steps = new ArrayDeque<>();
+        steps.add(() -> {
+            throw HttpError.of(failure);
+        });
+        return steps;
     }
 
     private Queue<Step> ended(Queue<Step> steps, long heldBytes) {

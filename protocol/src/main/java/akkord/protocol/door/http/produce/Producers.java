@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,8 @@ public final class Producers {
 
     private final ActorSystem<?> system;
     private final int elementsMax;
+    private final long waitingElementsMax;
+    private final AtomicLong waitingElements = new AtomicLong();
     private final int inFlightMax;
     private final int idleMax;
     private final Duration timeout;
@@ -44,6 +47,7 @@ public final class Producers {
     public Producers(HttpContext context) {
         system = context.system();
         elementsMax = context.config().getInt("produce.elements-max");
+        waitingElementsMax = Math.max(elementsMax, context.config().getLong("produce.waiting-elements-max"));
         inFlightMax = context.config().getInt("socket-in-flight-max");
         idleMax = context.config().getInt("produce.idle-producers-max");
         timeout = context.config().getDuration("produce.timeout");
@@ -91,7 +95,24 @@ public final class Producers {
 
         /** Behind what was given before, with acks=all. Fails when no record was acknowledged. */
         public CompletionStage<Receipt> write(String topic, List<PostedRecord> records) {
-            Posting posting = new Posting(topic, records);
+            long elements = records.stream()
+                    .mapToLong(posted -> 1 + posted.record().getHeadersCount())
+                    .sum();
+            long before = waitingElements.getAndAdd(elements);
+            try {
+                if (before >= waitingElementsMax)
+                    throw new HttpError(
+                            503,
+                            "too many records wait on this node (akkord.http.produce.waiting-elements-max); these were not written, try again");
+                return write(new Posting(topic, records))
+                        .whenComplete((receipt, failure) -> waitingElements.addAndGet(-elements));
+            } catch (RuntimeException refused) {
+                waitingElements.addAndGet(-elements);
+                throw refused;
+            }
+        }
+
+        private CompletionStage<Receipt> write(Posting posting) {
             ProducerStream own = stream();
             return own.send(posting.requests())
                     .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
