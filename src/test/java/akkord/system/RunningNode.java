@@ -255,7 +255,7 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** SIGTERM, and waits until it has ended by itself. */
-    public RunningNode stop() {
+    RunningNode stop() {
         terminate();
         await(process);
         return this;

@@ -185,9 +185,11 @@ class HttpRightsTest {
     void aNodeThatStopsTakesItsConsumersOutOfTheirGroups() {
         RestConsumer.of(admin, "stopped").subscribe(SECRET).take(1);
 
-        node.stop();
+        // by its handle, since Process.destroy closes the pipe of its log
+        ProcessHandle.of(node.pid()).orElseThrow().destroy();
 
-        assertThat(node.logTail()).containsPattern("group stopped rebalances: member \\S+ left");
+        Eventually.holds("the member has left", Http.PATIENCE, () -> node.logTail()
+                .matches("(?s).*group stopped rebalances: member \\S+ left \\(the stream has ended.*"));
     }
 
     private static Http.Answer send(Http as, Description.Operation operation) {

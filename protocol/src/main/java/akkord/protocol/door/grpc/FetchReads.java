@@ -31,6 +31,7 @@ final class FetchReads {
     private final PartitionReader reader;
     private final Executor files;
     private final FetchBytes bytes;
+    private final ReadTurns turns;
 
     FetchReads(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
         this.system = system;
@@ -38,12 +39,18 @@ final class FetchReads {
         this.reader = new PartitionReader(new LocalLeaders(context), settings.batchDecompressedBytesMax());
         this.files = system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher"));
         this.bytes = new FetchBytes(settings.fetchInFlightBytesMax(), settings.fetchBytesLeast());
+        this.turns = new ReadTurns(settings.fetchStreamsReadingMax());
     }
 
     int bytesMax(FetchRequest request) {
         int asked = request.getMaxBytes();
         if (asked == 0) return settings.fetchBytesDefault();
         return asked < 0 ? settings.fetchBytesMax() : Math.min(asked, settings.fetchBytesMax());
+    }
+
+    /** See {@link ReadTurns#until}. */
+    CompletionStage<Void> turnUntil(CompletableFuture<?> over) {
+        return turns.until(over);
     }
 
     /** Of what all fetches may hold, for one call. */

@@ -28,6 +28,7 @@ final class FetchStreamCall {
         return Source.fromMaterializer((materializer, attributes) -> {
                     OneStream stream = new OneStream(request);
                     return Source.unfoldAsync(List.<FetchPosition>of(), stream::next)
+                            .map(stream::arrived)
                             .watchTermination((ignored, ended) -> {
                                 ended.whenComplete((done, failure) -> stream.end());
                                 return NotUsed.getInstance();
@@ -43,6 +44,8 @@ final class FetchStreamCall {
         private final int bytesMax;
         private final FetchBytes.Share share = reads.share();
         private final FetchWait wait = reads.newWait(FetchWait.FOREVER);
+        private volatile CompletableFuture<Void> turn = new CompletableFuture<>();
+        private volatile boolean ended;
         private boolean begun;
 
         OneStream(FetchRequest request) {
@@ -52,8 +55,22 @@ final class FetchStreamCall {
 
         /** The stream is over: nobody must wait for it any more. */
         void end() {
+            ended = true;
+            turn.complete(null);
             share.end();
             wait.end();
+        }
+
+        FetchResponse arrived(FetchResponse answer) {
+            turn.complete(null);
+            return answer;
+        }
+
+        private CompletionStage<FetchRound> readInTurn(List<FetchPosition> positions) {
+            CompletableFuture<Void> over = new CompletableFuture<>();
+            turn = over;
+            if (ended) over.complete(null);
+            return reads.turnUntil(over).thenCompose(mine -> reads.read(positions, share.take(bytesMax)));
         }
 
         CompletionStage<Optional<Pair<List<FetchPosition>, FetchResponse>>> next(List<FetchPosition> positions) {
@@ -67,10 +84,11 @@ final class FetchStreamCall {
 
         private CompletionStage<Optional<Pair<List<FetchPosition>, FetchResponse>>> look(
                 List<FetchPosition> positions, List<PartitionRead> refused) {
-            return reads.read(positions, share.take(bytesMax)).thenCompose(round -> {
+            return readInTurn(positions).thenCompose(round -> {
                 boolean isOnlyPassed = round.bytes() == 0 && round.isFull();
                 if ((round.hasMoved() && !isOnlyPassed) || round.isNews() || !refused.isEmpty())
                     return CompletableFuture.completedFuture(Optional.of(answer(round, refused)));
+                turn.complete(null);
                 share.giveBack();
                 if (round.isFull()) return wait.isOver() ? over() : look(round.again(), refused);
                 return reads.await(wait, round, 1)
