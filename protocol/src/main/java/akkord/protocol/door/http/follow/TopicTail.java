@@ -110,12 +110,14 @@ final class TopicTail {
                 });
     }
 
-    private Source<Queue<Step>, NotUsed> next() {
-        boolean pauses = isIncomplete || !share.mayRead();
+    private Source<Queue<Step>, ?> next() {
+        Source<String, ?> due = isIncomplete || !share.mayRead()
+                ? Source.tick(settings.retryAfter(), settings.retryAfter(), name)
+                        .filter(same -> share.mayRead())
+                        .take(1)
+                : Source.single(name);
         isIncomplete = false;
-        return pauses
-                ? Source.single(steps(List.of())).initialDelay(settings.retryAfter())
-                : Source.single(name).mapAsync(1, topics::describe).flatMapConcat(this::resume);
+        return due.mapAsync(1, topics::describe).flatMapConcat(this::resume);
     }
 
     private Source<Queue<Step>, NotUsed> resume(TopicDescription topic) {
