@@ -21,7 +21,6 @@ import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.google.common.base.Splitter;
-import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -56,7 +55,8 @@ final class OpenStreams {
                 .via(stop.<ServerEvent>flow())
                 .recover(last(error -> ServerEvent.of("failure", error.json())))
                 .map(ServerEvent::bytes)
-                .mapConcat(event -> Iterables.consumingIterable(Pieces.of(event)))
+                .map(Pieces::of)
+                .via(Pieces.<ByteString>oneByOne())
                 .batchWeighted(Pieces.BYTES, event -> (long) event.size(), event -> event, ByteString::concat)
                 .keepAlive(settings.heartbeatInterval(), () -> HEARTBEAT)
                 .prepend(Source.single(FIRST))
@@ -114,7 +114,8 @@ final class OpenStreams {
         Queue<String> pieces =
                 new ArrayDeque<>(Splitter.fixedLength(Pieces.BYTES).splitToList(new String(json, UTF_8)));
         CompletableFuture<List<Message>> sent = new CompletableFuture<>();
-        Source<String, ?> text = Source.from(Iterables.consumingIterable(pieces))
+        Source<String, ?> text = Source.single(pieces)
+                .via(Pieces.<String>oneByOne())
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> sent.complete(List.of())));
         return Source.<Message>single(TextMessage.create(text))
                 .concat(Source.completionStage(sent).mapConcat(none -> none));

@@ -10,6 +10,7 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.Pieces;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.grpc.v1.Fetch;
@@ -19,7 +20,6 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.TopicDescription;
-import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,7 +102,7 @@ final class TopicTail {
                         .matchAny(TopicTail::failing)
                         .build())
                 .buffer(Integer.MAX_VALUE, OverflowStrategy.backpressure())
-                .mapConcat(Iterables::consumingIterable)
+                .via(Pieces.<Step>oneByOne())
                 .mapConcat(Step::get)
                 .watchTermination((ignored, ended) -> {
                     ended.whenComplete((done, failure) -> share.close());
