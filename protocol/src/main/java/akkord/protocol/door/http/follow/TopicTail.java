@@ -2,11 +2,15 @@ package akkord.protocol.door.http.follow;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.Done;
 import akka.NotUsed;
 import akka.japi.pf.PFBuilder;
+import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.Pieces;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.grpc.v1.Fetch;
@@ -16,30 +20,44 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.TopicDescription;
-import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Reads a topic for one client without an end, by one FetchStream after the other: the next begins when a partition was refused or
- * the topic has other leaders or more partitions. The position moves only as an event is handed on, so whatever a fetch has read
- * beyond is read again by the next, and nothing else is.
+ * Reads a topic for one client without an end, by one FetchStream after the other: the next begins when a partition was refused, the
+ * topic has other leaders or more partitions, or the client has caught up with what was read ahead. The position moves only as an
+ * event is handed on, so whatever a fetch has read beyond is read again by the next, and nothing else is.
+ *
+ * <p>A fetch never waits for the client, since its stages would hold answers that nobody counts: it is ended instead.
  */
 final class TopicTail {
 
-    private record Located(TopicPartition partition, FetchedRecord record) {}
+    /** Runs when the client has room for an event. */
+    private interface Step extends Supplier<List<StreamEvent>> {}
 
     private final TopicCalls topics;
     private final FollowSettings settings;
+    private final HeldRecords.Share share;
     private final String name;
     private final Set<Integer> chosen;
     private final RecordFormat format;
     private final StreamPosition position;
+
+    /** Who was read last comes last in the next fetch, so that a busy partition does not keep the others waiting. */
+    private final Map<TopicPartition, Long> readAt = new HashMap<>();
+
+    private long reads;
+    private volatile CompletionStage<?> handedOn = completedFuture(Done.done());
     private volatile boolean isIncomplete;
     private volatile boolean isOutOfRange;
 
@@ -47,12 +65,14 @@ final class TopicTail {
     TopicTail(
             TopicCalls topics,
             FollowSettings settings,
+            HeldRecords.Share share,
             String name,
             Set<Integer> chosen,
             RecordFormat format,
             StreamPosition position) {
         this.topics = topics;
         this.settings = settings;
+        this.share = share;
         this.name = name;
         this.chosen = chosen;
         this.format = format;
@@ -73,29 +93,47 @@ final class TopicTail {
     }
 
     private Source<StreamEvent, NotUsed> events(List<StreamEvent> gaps) {
-        Source<StreamEvent, NotUsed> fetches = Source.single(Duration.ZERO)
-                .concat(Source.repeat(settings.retryAfter()))
-                .flatMapConcat(pause -> Source.single(name)
-                        .initialDelay(pause)
-                        .mapAsync(1, topics::describe)
-                        .flatMapConcat(this::resume));
-        return Source.from(gaps)
-                .concat(Source.single(StreamEvent.start(position)))
-                .concatLazy(fetches);
+        Source<Queue<Step>, NotUsed> fetches = Source.repeat(name)
+                .flatMapConcat(again -> Source.completionStage(handedOn).flatMapConcat(all -> next()));
+        return Source.single(steps(gaps))
+                .concat(Source.single(steps(List.of(StreamEvent.start(position)))))
+                .concatLazy(fetches)
+                .recover(new PFBuilder<Throwable, Queue<Step>>()
+                        .matchAny(TopicTail::failing)
+                        .build())
+                .buffer(Integer.MAX_VALUE, OverflowStrategy.backpressure())
+                .via(Pieces.<Step>oneByOne())
+                .mapConcat(Step::get)
+                .watchTermination((ignored, ended) -> {
+                    ended.whenComplete((done, failure) -> share.close());
+                    return NotUsed.getInstance();
+                });
     }
 
-    private Source<StreamEvent, NotUsed> resume(TopicDescription topic) {
+    private Source<Queue<Step>, ?> next() {
+        Source<String, ?> due = isIncomplete || !share.mayRead()
+                ? Source.tick(settings.retryAfter(), settings.retryAfter(), name)
+                        .filter(same -> share.mayRead())
+                        .take(1)
+                : Source.single(name);
+        isIncomplete = false;
+        return due.mapAsync(1, topics::describe).flatMapConcat(this::resume);
+    }
+
+    private Source<Queue<Step>, NotUsed> resume(TopicDescription topic) {
         position.checkIsIn(topic);
         CompletionStage<List<StreamEvent>> gaps = isOutOfRange ? skipDeleted(topic) : completedFuture(List.of());
         isOutOfRange = false;
-        isIncomplete = false;
         return Source.completionStage(gaps)
-                .flatMapConcat(told -> Source.from(told).concatLazy(fetch(topic)));
+                .flatMapConcat(told -> Source.single(steps(told)).concatLazy(fetch(topic)));
     }
 
-    private Source<StreamEvent, ?> fetch(TopicDescription topic) {
-        FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(settings.fetchBytes());
-        for (TopicPartition partition : partitions(topic))
+    private Source<Queue<Step>, ?> fetch(TopicDescription topic) {
+        FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(share.readable(settings.fetchBytes()));
+        List<TopicPartition> inTurn = partitions(topic).stream()
+                .sorted(Comparator.comparing(partition -> readAt.getOrDefault(partition, 0L)))
+                .toList();
+        for (TopicPartition partition : inTurn)
             request.addPartitions(TopicCalls.from(
                     partition,
                     position.offset(partition.partition()).map(TopicCalls::at).orElse(TopicCalls.EARLIEST)));
@@ -104,9 +142,9 @@ final class TopicTail {
                         .matchAny(this::failed)
                         .build())
                 .merge(untilOutdated(topic), true)
-                .mapConcat(FetchResponse::getPartitionsList)
-                .mapConcat(this::records)
-                .map(this::event);
+                .map(answer -> share.take(answer.getPartitionsList()))
+                .takeWhile(taken -> taken.isAll() && share.bytes() < settings.readAheadBytes(), true)
+                .map(this::steps);
     }
 
     /** Gives nothing. Until it ends, the partitions that can be read are read on. */
@@ -118,17 +156,54 @@ final class TopicTail {
                 .mapConcat(same -> List.<FetchResponse>of());
     }
 
-    private List<Located> records(PartitionRecords answer) {
-        if (answer.hasError()) refused(HttpError.of(answer.getError()));
-        TopicPartition partition = TopicCalls.partition(answer);
-        return answer.getRecordsList().stream()
-                .map(record -> new Located(partition, record))
-                .toList();
+    private Queue<Step> steps(List<StreamEvent> events) {
+        Queue<Step> steps = new ArrayDeque<>();
+        steps.add(() -> events);
+        return ended(steps, 0);
     }
 
-    private StreamEvent event(Located next) {
-        position.move(next.partition().partition(), next.record().getOffset() + 1);
-        return StreamEvent.record(position, format, next.partition(), next.record());
+    private Queue<Step> steps(HeldRecords.Taken taken) {
+        Queue<Step> steps = new ArrayDeque<>();
+        for (PartitionRecords answer : taken.partitions()) {
+            TopicPartition partition = TopicCalls.partition(answer);
+            long nextOffset = answer.getNextOffset();
+            if (answer.getRecordsCount() > 0) readAt.put(partition, ++reads);
+            for (FetchedRecord record : answer.getRecordsList()) steps.add(() -> List.of(event(partition, record)));
+            if (answer.hasError()) refused(HttpError.of(answer.getError()));
+            else steps.add(() -> passTo(partition, nextOffset));
+        }
+        return ended(steps, taken.bytes());
+    }
+
+    /** Behind what was read before. */
+    private static Queue<Step> failing(Throwable failure) {
+        Queue<Step> steps = new ArrayDeque<>();
+        steps.add(() -> {
+            throw HttpError.of(failure);
+        });
+        return steps;
+    }
+
+    private Queue<Step> ended(Queue<Step> steps, long heldBytes) {
+        CompletableFuture<Done> all = new CompletableFuture<>();
+        handedOn = all;
+        steps.add(() -> {
+            share.giveBack(heldBytes);
+            all.complete(Done.done());
+            return List.of();
+        });
+        return steps;
+    }
+
+    private StreamEvent event(TopicPartition partition, FetchedRecord record) {
+        position.move(partition.partition(), record.getOffset() + 1);
+        return StreamEvent.record(position, format, partition, record);
+    }
+
+    /** Over what is not for the client: markers, aborted records, and the holes of compaction. */
+    private List<StreamEvent> passTo(TopicPartition partition, long offset) {
+        position.move(partition.partition(), offset);
+        return List.of();
     }
 
     private FetchResponse failed(Throwable failure) {
