@@ -7,6 +7,7 @@ import akkord.persistence.log.LogCompaction;
 import akkord.persistence.log.LogCompaction.Step;
 import akkord.persistence.log.compaction.Cleanable;
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,7 @@ public final class Compactor implements AutoCloseable {
 
     private final PartitionContext context;
     private final BooleanSupplier allowed;
+    private final Predicate<TopicPartition> beingCopied;
     private final DiskRate rate;
 
     // guarded by this
@@ -51,15 +54,20 @@ public final class Compactor implements AutoCloseable {
     private int threads;
     private boolean closed;
 
-    private Compactor(PartitionContext context, BooleanSupplier allowed) {
+    private Compactor(PartitionContext context, BooleanSupplier allowed, Predicate<TopicPartition> beingCopied) {
+        this.beingCopied = beingCopied;
         this.allowed = allowed;
         this.context = context;
         this.rate = DiskRate.of(() -> settings().decimal("log.cleaner.io.max.bytes.per.second"));
     }
 
-    /** @param allowed asked before each pass */
-    public static Compactor start(PartitionContext context, BooleanSupplier allowed) {
-        Compactor compactor = new Compactor(context, allowed);
+    /**
+     * @param allowed asked before each pass
+     * @param beingCopied whether a replica of that partition is not in sync
+     */
+    public static Compactor start(
+            PartitionContext context, BooleanSupplier allowed, Predicate<TopicPartition> beingCopied) {
+        Compactor compactor = new Compactor(context, allowed, beingCopied);
         if (context.brokerSettings().file().flag("log.cleaner.enable")) compactor.begin(0);
         return compactor;
     }
@@ -158,7 +166,7 @@ public final class Compactor implements AutoCloseable {
     private void compact(Due due) {
         LogCompaction log = due.log();
         try {
-            CompactionResult result = log.run(new Turns(due.handle(), allowed), means());
+            CompactionResult result = log.run(new Turns(due.handle(), allowed, beingCopied), means());
             if (result == null) restFor(log);
             else
                 LOG.atDebug()
@@ -238,7 +246,12 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    private record Turns(PartitionHandle handle, BooleanSupplier allowed) implements LogCompaction.Owner {
+    private record Turns(PartitionHandle handle, BooleanSupplier allowed, Predicate<TopicPartition> beingCopied)
+            implements LogCompaction.Owner {
+        @Override
+        public boolean isBeingCopied() {
+            return beingCopied.test(handle.view().partition());
+        }
 
         @Override
         public <T> T inTurn(Step<T> step) throws IOException {

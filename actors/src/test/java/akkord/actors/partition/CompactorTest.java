@@ -12,6 +12,7 @@ import akkord.protocol.codec.BatchReader;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.LogSlice;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,7 +64,7 @@ class CompactorTest {
     @Test
     void theLatestOfEachKeyStaysWhileItsProducersGoOn() {
         Map<String, String> latest = new TreeMap<>();
-        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true, partition -> false)) {
             assertThat(compactor).isNotNull();
             write(latest);
             awaitCompacted();
@@ -77,13 +79,37 @@ class CompactorTest {
     @Test
     void itGoesOnAfterTroubleThatNobodyExpected() {
         node.logs.onCompactedUnexpected = new IllegalStateException("planted");
-        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true, partition -> false)) {
             assertThat(compactor).isNotNull();
             node.awaitThat(() -> assertThat(node.logs.compactionsFailed).hasPositiveValue());
             node.logs.onCompactedUnexpected = null;
             write(new TreeMap<>());
             awaitCompacted();
         }
+    }
+
+    @Test
+    void aDeletionStaysUntilEveryReplicaHasIt() {
+        Map<String, String> atOnce = new TreeMap<>(COMPACTED);
+        atOnce.put("delete.retention.ms", "0");
+        node.assign(image(NODE, 1, 2), atOnce);
+        AtomicBoolean beingCopied = new AtomicBoolean(true);
+        try (Compactor compactor = Compactor.start(node.context, () -> true, partition -> beingCopied.get())) {
+            assertThat(compactor).isNotNull();
+            appended(node.append(record("gone", null), Acks.ALL));
+            for (int pass = 0; pass < 3; pass++) compactOnceMore();
+            assertThat(read()).anyMatch(record -> record[0].equals("gone"));
+            beingCopied.set(false);
+            node.awaitThat(() -> {
+                compactOnceMore();
+                assertThat(read()).noneMatch(record -> record[0].equals("gone"));
+            });
+        }
+    }
+
+    private void compactOnceMore() {
+        for (int i = 0; i < 3 * KEYS; i++) appended(node.append(record("k", "v"), Acks.ALL));
+        awaitCompacted();
     }
 
     /** The last segment is closed once it is old enough, when somebody looks. */
@@ -115,7 +141,7 @@ class CompactorTest {
                         StandardOpenOption.WRITE)) {
             oldest.write(ByteBuffer.wrap(new byte[] {99}), 65);
         }
-        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true, partition -> false)) {
             assertThat(compactor).isNotNull();
             node.awaitThat(
                     () -> assertThat(node.events.ofKind("compaction-stopped")).hasSize(1));
@@ -151,7 +177,8 @@ class CompactorTest {
                     while (reader.next())
                         records.add(new String[] {
                             Objects.requireNonNull(reader.key()).toStringUtf8(),
-                            Objects.requireNonNull(reader.value()).toStringUtf8()
+                            Objects.requireNonNullElse(reader.value(), ByteString.EMPTY)
+                                    .toStringUtf8()
                         });
                     next = reader.nextOffset();
                 }

@@ -33,6 +33,11 @@ public final class LogCompaction {
 
         /** Returns when it was run. @throws IOException it has failed, or the log is not open any more */
         <T> T inTurn(Step<T> step) throws IOException;
+
+        /** Whether another replica is behind: it may have a record and not yet its deletion, or the marker that aborts it. */
+        default boolean isBeingCopied() {
+            return false;
+        }
     }
 
     @FunctionalInterface
@@ -175,7 +180,8 @@ public final class LogCompaction {
                 start.producers(),
                 sieve,
                 nowMillis(),
-                settings().deleteRetentionMillis());
+                settings().deleteRetentionMillis(),
+                owner.isBeingCopied());
         long before = 0;
         long after = 0;
         for (List<ClosedSegment> group :

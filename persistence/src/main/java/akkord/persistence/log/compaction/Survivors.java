@@ -38,6 +38,7 @@ public final class Survivors {
     private final RecordSieve sieve;
     private final long nowMillis;
     private final long horizonMillis;
+    private final boolean keepsDeletions;
 
     /** By producer, where its last batch in a transaction stands that stays, until the next marker. */
     private final Map<Long, Long> inTransaction = new HashMap<>();
@@ -52,6 +53,7 @@ public final class Survivors {
     /**
      * @param mappedBelow {@code keys} know all records below it that were not compacted before; those from it on stay
      * @param deleteRetentionMillis so long a deletion can be read at least
+     * @param keepsDeletions and markers, even those whose time is over
      */
     public Survivors(
             KeyOffsets keys,
@@ -59,7 +61,9 @@ public final class Survivors {
             Producers producers,
             RecordSieve sieve,
             long nowMillis,
-            long deleteRetentionMillis) {
+            long deleteRetentionMillis,
+            boolean keepsDeletions) {
+        this.keepsDeletions = keepsDeletions;
         this.keys = keys;
         this.mappedBelow = mappedBelow;
         this.producers = producers;
@@ -122,7 +126,7 @@ public final class Survivors {
         if (!empty && !aborted) {
             deletionsGo = unreadableFrom == Long.MAX_VALUE
                     && RecordBatch.hasDeleteHorizon(batches, at)
-                    && RecordBatch.baseTimestamp(batches, at) <= nowMillis;
+                    && isOver(batches, at);
             ByteBuffer sifted = sifted(batches, at);
             if (sifted == null) return Left.SAME;
             changed = sifted;
@@ -166,7 +170,13 @@ public final class Survivors {
             RecordBatch.setMaxTimestamp(changed, 0, RecordBatch.maxTimestamp(batches, at));
             return Left.CHANGED;
         }
-        boolean isOver = RecordBatch.baseTimestamp(batches, at) <= nowMillis;
-        return isOver && !producers.needMarker(producerId, MarkerBatch.number(batches, at)) ? Left.GONE : Left.SAME;
+        return isOver(batches, at) && !producers.needMarker(producerId, MarkerBatch.number(batches, at))
+                ? Left.GONE
+                : Left.SAME;
+    }
+
+    /** Of a batch that says how long its deletions stay. */
+    private boolean isOver(ByteBuffer batches, int at) {
+        return !keepsDeletions && RecordBatch.baseTimestamp(batches, at) <= nowMillis;
     }
 }

@@ -26,7 +26,8 @@ class SurvivorsTest {
             new Producers(List.of()),
             new RecordSieve(1 << 20),
             System.currentTimeMillis(),
-            DAY_MILLIS);
+            DAY_MILLIS,
+            false);
 
     /** As small as records can be, and of long ago. */
     private static ByteBuffer deletions() {
