@@ -276,15 +276,15 @@ public final class ReplicaCore {
         state = state.withLogEnd(wrote.logEndOffset(), state.leaderEpoch());
         for (WrittenAppend append : wrote.appends()) {
             // without acknowledgement, the producer was answered before the write
-            if (append.acks() == Acks.LEADER) untilDurableHere.add(append);
-            else if (append.acks() == Acks.ALL) untilHighWatermark.add(append);
+            if (append.acks() == Acks.LEADER && !state.isOnlyReplicaThatMoves()) untilDurableHere.add(append);
+            else if (append.acks() != Acks.NONE) untilHighWatermark.add(append);
         }
         advance(effects);
     }
 
     private void onRepeated(WrittenAppend append, List<ReplicaEffect> effects) {
         if (append.acks() == Acks.NONE) effects.add(appended(append));
-        else if (append.acks() == Acks.LEADER) untilDurableHere.addRepeated(append);
+        else if (append.acks() == Acks.LEADER && !state.isOnlyReplicaThatMoves()) untilDurableHere.addRepeated(append);
         else untilHighWatermark.addRepeated(append);
         advance(effects);
     }

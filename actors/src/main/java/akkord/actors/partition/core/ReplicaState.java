@@ -72,6 +72,11 @@ public record ReplicaState(
         return image.leastInSync(minInsyncReplicas);
     }
 
+    /** With one replica acks=1 promises as much as acks=all, and a move that nobody has asked for must not break that. */
+    boolean isOnlyReplicaThatMoves() {
+        return image.balancing() && image.replicationFactor() == 1;
+    }
+
     ReplicaState opened(ReplicaEvent.LogOpened log) {
         long watermark = Math.max(highWatermark, log.highWatermark());
         return new ReplicaState(

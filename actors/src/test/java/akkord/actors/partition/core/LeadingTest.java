@@ -305,4 +305,20 @@ class LeadingTest {
         replica.fetched(2, 0);
         assertThat(replica.effects).anyMatch(ReplicaEffect.ReportDamage.class::isInstance);
     }
+
+    @Test
+    void anOnlyReplicaThatMovesAcknowledgesNothingThatItsSuccessorMayLack() {
+        List<Integer> none = List.of();
+        replica.on(new ReplicaEvent.Assigned(
+                new PartitionImage(1, 0, 1, List.of(2, 1), List.of(1), none, none, List.of(2), List.of(1), false, true),
+                2));
+        replica.wrote(0, 1, Acks.LEADER);
+        assertThat(replica.answers).as("while the copy is behind").hasSize(1);
+        replica.fetched(2, 1);
+        assertThat(replica.proposed()).contains(2);
+        replica.wrote(1, 2, Acks.LEADER);
+        assertThat(replica.answers).hasSize(1);
+        replica.fetched(2, 2);
+        assertThat(replica.answers).hasSize(2);
+    }
 }
