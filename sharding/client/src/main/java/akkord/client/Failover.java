@@ -21,10 +21,14 @@ final class Failover implements AutoCloseable {
 
     private static final long RETRY_PAUSE_MILLIS = 200;
 
+    /** Nodes join, and all that were known at first may be replaced while a client runs. */
+    private static final Duration LEARN_EVERY = Duration.ofSeconds(30);
+
     private final Servers servers;
     private final Duration retryFor;
     private @Nullable AkkordClient node;
     private @Nullable Deadline giveUp;
+    private Deadline learnAgain = Deadline.after(LEARN_EVERY);
     private boolean hasReauthenticated;
     private boolean closed;
 
@@ -41,8 +45,20 @@ final class Failover implements AutoCloseable {
         return node;
     }
 
+    /** Now and then asks which nodes there are. For where nothing is lost by an interrupt. */
+    void keepUp() throws InterruptedException {
+        if (node == null || !learnAgain.isOver()) return;
+        try {
+            servers.learn(node);
+        } catch (ServerRefusedException refused) {
+            LOG.log(Level.DEBUG, "The nodes are asked for again later: {0}", refused.getMessage());
+        }
+        learnAgain = Deadline.after(LEARN_EVERY);
+    }
+
     /** A call that may be made twice. */
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+        keepUp();
         while (true) {
             try {
                 R answer = node().call(method, request);

@@ -48,6 +48,7 @@ final class MemberStream implements AutoCloseable {
     ConsumeResponse poll(Deadline deadline) throws InterruptedException {
         if (!backlog.isEmpty()) return backlog.remove();
         do {
+            cluster.keepUp();
             try {
                 if (stream == null) stream = cluster.node().consume(join);
                 ConsumeResponse answer = Failover.pollAnswer(stream, deadline.leftNanos());

@@ -59,6 +59,7 @@ final class RoundWriter {
     /** @throws ServerRefusedException for those of the records that are not completed */
     void write(List<PendingRecord> round) throws InterruptedException {
         checkTransaction();
+        cluster.keepUp();
         Map<Destination, List<PendingRecord>> open = new LinkedHashMap<>();
         for (PendingRecord pending : round)
             open.computeIfAbsent(pending.record().destination(), any -> new ArrayList<>())

@@ -68,7 +68,8 @@ public final class Servers {
         throw java.util.Objects.requireNonNull(last, "no server");
     }
 
-    private void learn(AkkordClient node) throws InterruptedException {
+    /** Adds the nodes that this one knows. */
+    public void learn(AkkordClient node) throws InterruptedException {
         DescribeClusterRequest request = DescribeClusterRequest.getDefaultInstance();
         List<NodeDescription> nodes = (known.size() == 1
                         ? node.call(Methods.DESCRIBE_CLUSTER, request)
