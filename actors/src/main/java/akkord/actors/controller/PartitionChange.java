@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *   <li>the present leader, if it is in sync and on its way out
  *   <li>an eligible leader replica that is up
  *   <li>the last known leader, when nobody is in sync or eligible any more: it lacks the least
- *   <li>any replica that is up, where the topic allows that records get lost
+ *   <li>any replica that is up, where the topic allows that records get lost; one that is still being added comes last
  * </ol>
  */
 final class PartitionChange {
@@ -40,7 +40,7 @@ final class PartitionChange {
     private boolean balancing;
     private boolean renewed;
     private boolean preferred;
-    private boolean unclean;
+    private boolean uncleanAsked;
     private boolean asked;
     private int leaderCommitsBy = Integer.MAX_VALUE;
 
@@ -75,7 +75,6 @@ final class PartitionChange {
         this.removing = before.removingReplicas();
         this.pinned = before.pinned();
         this.balancing = before.balancing();
-        this.unclean = around.uncleanElection();
     }
 
     /**
@@ -178,7 +177,8 @@ final class PartitionChange {
 
     /** The node itself where nobody else has a copy. */
     private List<Integer> othersByWhatTheyLack(int node) {
-        List<Integer> others = Stream.concat(eligible.stream(), replicas.stream())
+        List<Integer> others = Stream.of(eligible, without(replicas, adding), adding)
+                .flatMap(List::stream)
                 .distinct()
                 .filter(other -> other != node)
                 .toList();
@@ -236,7 +236,7 @@ final class PartitionChange {
     }
 
     PartitionChange electUnclean() {
-        unclean = true;
+        uncleanAsked = true;
         return this;
     }
 
@@ -303,8 +303,14 @@ final class PartitionChange {
         if (leader != PartitionImage.NO_LEADER) return alone(leader);
         boolean nobody = inSync.isEmpty() && eligible.isEmpty();
         if (nobody) leader = lastKnown.stream().filter(this::isLive).findFirst().orElse(PartitionImage.NO_LEADER);
-        if (leader == PartitionImage.NO_LEADER && unclean) leader = first(this::isLive);
+        if (leader == PartitionImage.NO_LEADER && (uncleanAsked || around.uncleanElection())) leader = electAnybody();
         return leader == PartitionImage.NO_LEADER ? leader : uncleanly(leader);
+    }
+
+    /** Half a copy that leads ends its move, and the whole replica is deleted: a move that nobody asked for must not cost that. */
+    private int electAnybody() {
+        int former = first(node -> isLive(node) && !adding.contains(node));
+        return former != PartitionImage.NO_LEADER || (balancing && !uncleanAsked) ? former : first(this::isLive);
     }
 
     private int electInSync() {
