@@ -3,6 +3,7 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.ConfigsChanged;
+import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
 import akkord.protocol.config.GroupConfigSchema;
@@ -18,6 +19,7 @@ import akkord.protocol.group.GroupName;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,12 +112,23 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (node != ALL_NODES && !state.nodes().containsKey(node))
                 throw refuse(ErrorCode.INVALID_REQUEST, "there is no node " + node);
             Map<String, String> present = state.nodeConfig().getOrDefault(node, Map.of());
-            Map<String, String> settings = nodeEdit.apply(present, change);
+            Map<String, String> settings = nodeEdit.apply(present, keepingOrders(present, change));
             refuseIfInvalid(BrokerConfigSchema.validateDynamic(settings));
             if (node != ALL_NODES) refuseIfInvalid(BrokerBalanceKeys.validateForOneNode(settings.keySet()));
             if (settings.keySet().stream().anyMatch(BrokerBalanceKeys::has))
                 refuseIfInvalid(Feature.BALANCE.refusalAt(state.featureLevel()));
             if (!settings.equals(present)) nodes.put(node, settings);
+        }
+
+        /** A tool that replaces all settings knows nothing of a pause or a drain, and must not end them. */
+        private static ConfigChange keepingOrders(Map<String, String> present, ConfigChange change) {
+            if (!change.replaceAll()) return change;
+            List<ConfigOp> ops = new ArrayList<>(change.ops());
+            for (String name : List.of(BalanceSettings.PAUSED, BalanceSettings.DRAINED))
+                if (present.containsKey(name)
+                        && ops.stream().noneMatch(op -> op.name().equals(name)))
+                    ops.add(new ConfigOp(name, ConfigOp.Kind.SET, present.get(name)));
+            return new ConfigChange(null, change.node(), true, ops);
         }
 
         /** A group may have settings before it is there. */
