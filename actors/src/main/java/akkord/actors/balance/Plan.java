@@ -2,6 +2,7 @@ package akkord.actors.balance;
 
 import akkord.protocol.domain.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +18,10 @@ final class Plan {
     private final Predicate<Move> admission;
     private final List<Move> moves = new ArrayList<>();
     private final Map<String, List<TopicPartition>> obstacles = new TreeMap<>();
+
+    /** By node, with every copy whole. What is to leave a disk is there until its move has ended, however long that takes. */
+    private final Map<Integer, Long> heldBytes = new HashMap<>();
+
     private boolean complete = true;
 
     /** @param admission whether there is room for one more move; asked once for each */
@@ -25,7 +30,14 @@ final class Plan {
         this.admission = admission;
         this.partitions = PlannedPartition.all(survey);
         this.receivers = survey.receivers();
-        for (PlannedPartition partition : partitions) spread.add(partition.load, partition.replicas(), 1);
+        for (PlannedPartition partition : partitions) {
+            spread.add(partition.load, partition.replicas(), 1);
+            hold(partition, partition.image.replicas());
+        }
+    }
+
+    private void hold(PlannedPartition partition, List<Integer> nodes) {
+        for (int node : nodes) heldBytes.merge(node, partition.load.bytes(), Long::sum);
     }
 
     /** False: it has to wait, and nothing has changed. */
@@ -37,6 +49,7 @@ final class Plan {
         PlannedPartition partition = move.partition();
         spread.add(partition.load, partition.replicas(), -1);
         spread.add(partition.load, move.to(), 1);
+        hold(partition, move.added());
         partition.place(move.to());
         moves.add(move);
         return true;
@@ -72,8 +85,13 @@ final class Plan {
 
     /** Whether a receiver may be given a copy. */
     boolean hasRoom(int node, PlannedPartition partition) {
-        double bytes = spread.of(node, Resource.BYTES) + partition.load.bytes();
+        double bytes = (double) heldBytes.getOrDefault(node, 0L) + partition.load.bytes();
         return bytes < survey.loads().capacityBytes(node) * survey.limits().diskFillMax()
                 && !survey.history().isAvoided(node);
+    }
+
+    /** Whether the copies under way no longer fit: logs have grown since they began, or something else has taken the space. */
+    boolean wouldBeFull(int node) {
+        return heldBytes.getOrDefault(node, 0L) >= survey.loads().capacityBytes(node);
     }
 }

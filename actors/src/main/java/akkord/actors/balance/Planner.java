@@ -1,5 +1,7 @@
 package akkord.actors.balance;
 
+import akkord.protocol.balance.ReplicationQuota;
+import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +48,7 @@ final class Planner {
         PartitionImage image = partition.image;
         for (int node : image.copyingReplicas()) {
             String why = whyLeave(node);
+            if (why == null && plan.wouldBeFull(node)) why = "node " + node + " has no room for its copy any more";
             if (why == null && survey.history().isStalled(partition.id, node))
                 why = "node " + node + " does not get on with its copy";
             if (why == null || image.reliesOn(node)) continue;
@@ -57,10 +60,25 @@ final class Planner {
     }
 
     private void noteWaiting(PlannedPartition partition) {
+        for (int node : partition.image.copyingReplicas()) {
+            MetadataImage image = survey.image();
+            noteThrottle(partition, node, ReplicationQuota.ofLeader(image, partition.image.leader(), Long.MAX_VALUE));
+            noteThrottle(partition, node, ReplicationQuota.ofFollower(image, node, Long.MAX_VALUE));
+        }
         if (!partition.image.copyingReplicas().isEmpty()) return;
         for (int node : partition.replicas())
             if (!partition.image.inSyncReplicas().contains(node))
                 plan.obstruct(partition, "cannot give up a replica before node " + node + " is in sync");
+    }
+
+    /** Kafka's tool leaves its throttles behind unless it is run once more, and a node's copies share the rate. */
+    private void noteThrottle(PlannedPartition partition, int copy, ReplicationQuota quota) {
+        double written = partition.load.written() * survey.settings().movesPerNode();
+        if (quota.throttles(partition.name, copy) && quota.bytesPerSecond() <= written)
+            plan.obstruct(
+                    partition,
+                    "may never be copied under a " + quota.rateKey() + " of " + quota.bytesPerSecond()
+                            + "; raise it, or remove it with `kafka-reassign-partitions --verify`");
     }
 
     private @Nullable String whyLeave(int node) {

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.balance.BalanceStatus;
 import akkord.protocol.balance.BalanceStatus.NodeLoad;
+import akkord.protocol.config.LiveSettings;
+import akkord.protocol.controller.ControllerCommand.AlterConfigs;
+import akkord.protocol.controller.ControllerCommand.ConfigChange;
+import akkord.protocol.controller.ControllerCommand.ConfigOp;
 import akkord.protocol.controller.ControllerCommand.CreatePartitions;
+import akkord.protocol.controller.ControllerCommand.ElectLeaders;
 import akkord.protocol.controller.ControllerCommand.MorePartitions;
 import akkord.protocol.controller.ControllerCommand.MovePartitions;
 import akkord.protocol.controller.ControllerCommand.PartitionMove;
@@ -15,6 +20,7 @@ import akkord.protocol.metadata.NodeStatus;
 import com.typesafe.config.ConfigFactory;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -244,5 +250,111 @@ class BalancerTest {
         for (int number = 1; number < 5; number++)
             assertThat(cluster.partition("t", number).replicas()).containsExactlyInAnyOrder(1, 2, 4);
         assertThat(cluster.partition("t", 0).leastInSync(4)).isEqualTo(3);
+    }
+
+    @Test
+    void nothingBeginsDuringAPauseWhoeverAsks() {
+        cluster.createOn("t", List.of(List.of(1, 2)));
+        cluster.set(BalanceSettings.PAUSED, true);
+        cluster.set(BalanceSettings.DRAINED, 2);
+        cluster.settle();
+        assertThat(cluster.moves).isZero();
+        assertThat(isMade(cluster.partition("t", 0).partitionEpoch(), 1, 3)).isFalse();
+        cluster.set(BalanceSettings.PAUSED, false);
+        cluster.settle();
+        assertThat(cluster.partition("t", 0).replicas()).containsExactly(1, 3);
+    }
+
+    @Test
+    void pauseAndDrainOutlastAToolThatReplacesAllSettings() {
+        cluster.set(BalanceSettings.PAUSED, true);
+        cluster.set(BalanceSettings.DRAINED, 2);
+        cluster.set("balance.moves.per.node", 9);
+        replaceAllSettingsBy("log.cleaner.threads", "2");
+        assertThat(cluster.image().nodeConfig().get(LiveSettings.ALL_NODES))
+                .containsOnlyKeys(BalanceSettings.PAUSED, BalanceSettings.DRAINED, "log.cleaner.threads");
+        replaceAllSettingsBy(BalanceSettings.PAUSED, "false");
+        assertThat(cluster.settings().paused()).isFalse();
+    }
+
+    private void replaceAllSettingsBy(String name, String value) {
+        List<ConfigOp> only = List.of(new ConfigOp(name, ConfigOp.Kind.SET, value));
+        cluster.decide(
+                new AlterConfigs(List.of(new ConfigChange(null, LiveSettings.ALL_NODES, true, only)), false, null));
+    }
+
+    /** Of t-0, from the first of these to node 4. */
+    private void theLeadersReplicaMoves(Integer... replicas) {
+        cluster.set("unclean.leader.election.enable", true);
+        cluster.createOn("t", List.of(List.of(replicas)));
+        cluster.join(4, null);
+        cluster.stuck.add(4);
+        Integer[] target = replicas.clone();
+        target[0] = 4;
+        assertThat(isMade(cluster.partition("t", 0).partitionEpoch(), target)).isTrue();
+    }
+
+    @Test
+    void halfACopyIsNotElectedWhileTheOnlyReplicaRestarts() {
+        theLeadersReplicaMoves(1);
+        cluster.report(1, NodeStatus.DOWN);
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+        cluster.report(1, NodeStatus.UP);
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);
+    }
+
+    @Test
+    void halfACopyIsElectedWhenAnOperatorAsks() {
+        theLeadersReplicaMoves(1);
+        cluster.report(1, NodeStatus.DOWN);
+        cluster.decide(new ElectLeaders(List.of(), true, null));
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(4);
+    }
+
+    @Test
+    void aFollowerThatLagsIsElectedBeforeHalfACopy() {
+        theLeadersReplicaMoves(1, 2);
+        cluster.report(2, NodeStatus.DOWN);
+        cluster.report(2, NodeStatus.UP);
+        cluster.report(1, NodeStatus.DOWN);
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void whatIsStillToLeaveADiskTakesRoomThere() {
+        cluster.createOn("t", List.of(List.of(2), List.of(1)));
+        cluster.load("t", number -> USUAL);
+        cluster.capacities.putAll(Map.of(2, 1_500 * MIB, 3, 1_500 * MIB));
+        cluster.stuck.add(3);
+        assertThat(isMade(cluster.partition("t", 0).partitionEpoch(), 3)).isTrue();
+        cluster.set(BalanceSettings.DRAINED, 1);
+        cluster.run(10);
+        assertThat(cluster.partition("t", 1).replicas()).containsExactly(1);
+        cluster.stuck.clear();
+        cluster.settle();
+        assertThat(cluster.partition("t", 1).replicas()).containsExactly(2);
+    }
+
+    @Test
+    void aCopyThatWouldFillItsDiskIsCalledOff() {
+        aCopyIsUnderWay();
+        cluster.load("t", number -> USUAL);
+        cluster.capacities.put(4, 900 * MIB);
+        cluster.run(15);
+        assertThat(cluster.replicasOn(4)).isZero();
+        assertThat(cluster.story).anyMatch(line -> line.contains("called off, node 4 has no room"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"leader", "follower"})
+    void aThrottleLeftBehindUnderWhichACopyMayNeverEndIsTold(String side) {
+        aCopyIsUnderWay();
+        cluster.load("t", number -> USUAL);
+        ConfigOp all = new ConfigOp(side + ".replication.throttled.replicas", ConfigOp.Kind.SET, "*");
+        cluster.decide(new AlterConfigs(List.of(new ConfigChange("t", null, false, List.of(all))), false, null));
+        cluster.set(side + ".replication.throttled.rate", 1_000 * MIB);
+        assertThat(cluster.describe().obstacles()).isEmpty();
+        cluster.set(side + ".replication.throttled.rate", MIB);
+        assertThat(cluster.describe().obstacles()).singleElement().asString().contains(side + ".replication");
     }
 }

@@ -15,6 +15,7 @@ public final class ReplicationQuota {
     private final MetadataImage image;
     private final int node;
     private final String replicasKey;
+    private final String rateKey;
     private final long bytesPerSecond;
     private final Map<String, Set<String>> listsByTopic = new ConcurrentHashMap<>();
 
@@ -22,7 +23,7 @@ public final class ReplicationQuota {
         this.image = image;
         this.node = node;
         this.replicasKey = side + ".replication.throttled.replicas";
-        String rateKey = side + ".replication.throttled.rate";
+        this.rateKey = side + ".replication.throttled.rate";
         String set = image.nodeConfig().getOrDefault(node, Map.of()).get(rateKey);
         if (set == null)
             set = image.nodeConfig()
@@ -44,6 +45,11 @@ public final class ReplicationQuota {
     @SuppressWarnings("ReferenceEquality") // images are replaced whole, and large
     public boolean isOf(MetadataImage other) {
         return image == other;
+    }
+
+    /** The name of the setting. */
+    public String rateKey() {
+        return rateKey;
     }
 
     public long bytesPerSecond() {
