@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Writes records, acknowledged by all in-sync replicas. Records that are sent while a request is in flight share the next one.
  * Any thread.
  *
- * <p>A change of leader writes nothing twice. If the producer's own node goes away, the unanswered records are sent to another
- * one and may be stored twice; a {@link TransactionalProducer} stores them once.
+ * <p>A change of leader writes nothing twice. If the producer's own node goes away, or cannot get records acknowledged in time, they
+ * are sent to another one and may be stored twice; a {@link TransactionalProducer} stores them once.
  */
 public final class Producer implements AutoCloseable {
 
