@@ -122,6 +122,29 @@ class JvmClientTest {
     }
 
     @Test
+    void aPollTakesTheSmallAnswersThatHaveGatheredSinceTheLast() throws Exception {
+        write("jvm-trickle", "first");
+        try (Producer producer = akkord.producer();
+                TopicConsumer alone = akkord.topicConsumer("jvm-trickle", From.earliest());
+                GroupConsumer member = akkord.groupConsumer(Subscription.of("jvm-laggards", "jvm-trickle"))) {
+            List<Polls> consumers = List.of(alone::poll, member::poll);
+            for (Polls consumer : consumers) Polls.valuesUntil("first", consumer);
+            List<String> trickled = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                trickled.add("" + i);
+                producer.send(ProducerRecord.of("jvm-trickle", "" + i)).get();
+            }
+
+            for (Polls consumer : consumers) {
+                List<String> read = new ArrayList<>(Polls.values(1, consumer));
+                assertThat(read).hasSizeGreaterThan(1);
+                read.addAll(Polls.values(trickled.size() - read.size(), consumer));
+                assertThat(read).isEqualTo(trickled);
+            }
+        }
+    }
+
+    @Test
     void aQueueDeliversAgainJustWhatWasReleased() throws Exception {
         write("jvm-queue", "a", "b", "released", "rejected");
         try (QueueConsumer queue =

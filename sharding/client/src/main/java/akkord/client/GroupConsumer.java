@@ -37,12 +37,15 @@ public final class GroupConsumer implements AutoCloseable {
     public List<ConsumerRecord> poll(Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         List<ConsumerRecord> records = new ArrayList<>();
+        FurtherAnswers further = new FurtherAnswers();
         ConsumeResponse answer = member.poll(deadline);
         while (answer != null) {
             if (answer.hasAssigned()) assigned = answer.getAssigned();
             if (answer.hasRevoked()) release();
             for (PartitionRecords part : answer.getRecords().getPartitionsList()) take(part, records);
-            answer = records.isEmpty() ? member.poll(deadline) : member.pollBacklog(ConsumeResponse.SayCase.RECORDS);
+            answer = records.isEmpty()
+                    ? member.poll(deadline)
+                    : member.pollMore(ConsumeResponse.SayCase.RECORDS, further);
         }
         return records;
     }

@@ -22,7 +22,7 @@ final class MemberStream implements AutoCloseable {
     private final JoinConsumers join;
     private final Runnable onSessionEnd;
 
-    /** Answers that came while a commit was waited for. */
+    /** Answers that came while a commit was waited for, or behind the records of a poll. */
     private final Deque<ConsumeResponse> backlog = new ArrayDeque<>();
 
     private @Nullable AnswerStream<ConsumeRequest, ConsumeResponse> stream;
@@ -63,7 +63,9 @@ final class MemberStream implements AutoCloseable {
 
     /** The next answer if it has come already and is of that kind. A backlog that is not emptied so would grow with each commit. */
     @Nullable
-    ConsumeResponse pollBacklog(ConsumeResponse.SayCase kind) {
+    ConsumeResponse pollMore(ConsumeResponse.SayCase kind, FurtherAnswers further) {
+        ConsumeResponse arrived = backlog.isEmpty() ? further.next(stream) : null;
+        if (arrived != null) backlog.add(received(arrived));
         return !backlog.isEmpty() && backlog.element().getSayCase() == kind ? backlog.remove() : null;
     }
 

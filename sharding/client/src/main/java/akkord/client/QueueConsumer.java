@@ -40,12 +40,15 @@ public final class QueueConsumer implements AutoCloseable {
         Deadline deadline = Deadline.after(timeout);
         sendAcknowledgements();
         List<ConsumerRecord> records = new ArrayList<>();
+        FurtherAnswers further = new FurtherAnswers();
         ConsumeResponse answer = member.poll(deadline);
         while (answer != null) {
             Delivered delivered = answer.getDelivered();
             for (PartitionRecords part : delivered.getRecords().getPartitionsList())
                 take(part, delivered.getCountsList(), records);
-            answer = records.isEmpty() ? member.poll(deadline) : member.pollBacklog(ConsumeResponse.SayCase.DELIVERED);
+            answer = records.isEmpty()
+                    ? member.poll(deadline)
+                    : member.pollMore(ConsumeResponse.SayCase.DELIVERED, further);
         }
         return records;
     }

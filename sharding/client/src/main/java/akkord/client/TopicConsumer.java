@@ -71,6 +71,7 @@ public final class TopicConsumer implements AutoCloseable {
                 if (stream == null) stream = openStream();
                 FetchResponse answer = Failover.pollAnswer(stream, Math.min(deadline.leftNanos(), refresh.leftNanos()));
                 List<ConsumerRecord> records = answer == null ? List.of() : take(answer);
+                if (!records.isEmpty()) takeMore(records);
                 if (refresh.isOver()) endStream();
                 if (!records.isEmpty()) return records;
             } catch (ServerRefusedException refused) {
@@ -113,6 +114,16 @@ public final class TopicConsumer implements AutoCloseable {
         if (!readsAllPartitions) return;
         for (PartitionDescription partition : description.getPartitionsList())
             positions.putIfAbsent(partition.getPartition(), from.start());
+    }
+
+    private void takeMore(List<ConsumerRecord> records) {
+        FurtherAnswers further = new FurtherAnswers();
+        try {
+            for (var more = further.next(stream); more != null; more = further.next(stream)) records.addAll(take(more));
+        } catch (ServerRefusedException refused) {
+            // the next poll asks from the same positions, and is refused again
+            endStream();
+        }
     }
 
     /** No position moves if this throws. */
