@@ -22,9 +22,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** HTTP at each of three nodes, while one is killed and another stops. */
 @Tag("faults")
+@Isolated(
+        "its writers send nothing again, which holds only while starved nodes do not lose their partitions again and again")
 class HttpFailoverTest {
 
     private static final int PARTITIONS = 3;

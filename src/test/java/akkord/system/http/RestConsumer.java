@@ -4,6 +4,7 @@ import akkord.system.Eventually;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,12 +16,13 @@ public record RestConsumer(Http http, String base) implements AutoCloseable {
         String all = Stream.of(options)
                 .map(option -> "," + option)
                 .collect(Collectors.joining("", "{'format':'json','auto.offset.reset':'earliest'", "}"));
-        return new RestConsumer(
-                http,
-                http.post("/consumers/" + group, all)
-                        .succeeded()
-                        .path("base_uri")
-                        .asText());
+        AtomicReference<Http.Answer> answer = new AtomicReference<>();
+        // 503: the group's coordinator was on a node that is lost
+        Eventually.holds("the group answers", Http.PATIENCE, () -> {
+            answer.set(http.post("/consumers/" + group, all));
+            return answer.get().status() != 503;
+        });
+        return new RestConsumer(http, answer.get().succeeded().path("base_uri").asText());
     }
 
     public RestConsumer subscribe(String topic) {
