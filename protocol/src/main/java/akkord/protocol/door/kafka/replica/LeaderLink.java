@@ -6,6 +6,7 @@ import akkord.protocol.door.kafka.replica.FollowedPartition.Stage;
 import akkord.protocol.metadata.NodeImage;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -162,14 +163,22 @@ final class LeaderLink implements PeerChannel.Listener {
         if (second && (sentNanos.size() == UNDER_WAY_MAX || toAsk.isEmpty() || !session.isOpen())) return;
         if (!second && !busy.isEmpty() && gather()) return;
         stopGathering();
-        List<FollowedPartition> asked =
-                toAsk.stream().limit(settings.partitionsMax()).toList();
+        List<FollowedPartition> asked = takeToAsk();
         open.send(session.next(asked, nodeEpoch));
         sentCount++;
-        asked.forEach(follower -> follower.askedIn(sentCount));
-        asked.forEach(toAsk::remove);
+        for (FollowedPartition follower : asked) follower.askedIn(sentCount);
         sentNanos.add(System.nanoTime());
         if (!toAsk.isEmpty()) sendSoon();
+    }
+
+    /** As many as fit one request, those first that have waited longest. */
+    private List<FollowedPartition> takeToAsk() {
+        List<FollowedPartition> taken = new ArrayList<>();
+        for (var waiting = toAsk.iterator(); waiting.hasNext() && taken.size() < settings.partitionsMax(); ) {
+            taken.add(waiting.next());
+            waiting.remove();
+        }
+        return taken;
     }
 
     /** False when it has been waited long enough for those that are busy. */
