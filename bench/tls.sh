@@ -16,7 +16,7 @@ start_with_tls() { # akkord|kafka; sets NODE, AT and TLS_AT
   if [ "$1" = kafka ]; then
     format_kafka
     sed -i "/^\(advertised\.\)\?listeners=/s|\$|,SSL://$TLS_AT|" "$WORK/kafka.properties"
-    printf '%s\n' "${keys[@]}" >>"$WORK/kafka.properties"
+    printf '%s\n' "${keys[@]}" listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT >>"$WORK/kafka.properties"
     start_broker kafka again
   else
     printf '%s\n' "listeners=PLAINTEXT://127.0.0.1:0,SSL://$TLS_AT" "${keys[@]}" >"$WORK/tls.properties"
