@@ -86,7 +86,7 @@ class HttpFailoverTest {
                 second.get(abandoned.base() + "/records").refused(40403, "idle");
 
                 cluster.node(2).terminate();
-                assertThat(steady.next().name()).isEqualTo("end");
+                assertThat(steady.isOver()).isTrue();
             }
         } finally {
             isEnough = true;

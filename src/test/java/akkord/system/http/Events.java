@@ -8,6 +8,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +43,17 @@ public final class Events implements AutoCloseable {
 
     public Event next() {
         return Http.await(Http.beside(this::read));
+    }
+
+    /** Whether no event comes any more. A stopping node may close the connection before the end of the stream is written. */
+    public boolean isOver() {
+        return Http.await(Http.beside(() -> {
+            try {
+                return read().name().equals("end");
+            } catch (UncheckedIOException reset) {
+                return true;
+            }
+        }));
     }
 
     /** So many, without the events of other kinds between them. */
