@@ -1,11 +1,10 @@
 # shellcheck shell=bash
 # Sourced by `run`, after cluster.sh: this checkout and a built one in OTHER_BUILD in turn, for what a change costs.
 
-BUILDS_WARM_RECORDS=${BUILDS_WARM_RECORDS:-400000} # of each kind
-BUILDS_RECORDS=${BUILDS_RECORDS:-300000}           # of each send
-BUILDS_SENDS=${BUILDS_SENDS:-3}
+BUILDS_RECORDS=${BUILDS_RECORDS:-300000} # of each send
+BUILDS_SENDS=${BUILDS_SENDS:-4}          # of each kind a round
 
-one_node_of_build() { # this|other
+grpc_of_build() { # this|other
   local before grpc
   read -r GRPC_PORT KAFKA_PORT CLUSTER_PORT <<<"$(free_ports 3)"
   grpc="127.0.0.1:$GRPC_PORT"
@@ -24,14 +23,41 @@ one_node_of_build() { # this|other
   rm -rf "$WORK/data"
 }
 
-three_nodes_of_build() { # this|other
-  local node KAFKA_RECORDS=$BUILDS_RECORDS SENDS=$BUILDS_SENDS THREE_WARM_RECORDS=$BUILDS_WARM_RECORDS
-  start_three akkord
-  produce "$1"
+one_of_build() { # this|other; adds to RUNNING what InTurn takes
+  start_akkord "$WORK/builds/$1/data"
+  RUNNING+=("$1=127.0.0.1:$KAFKA_PORT=$NODE")
+}
+
+three_of_build() { # the same
+  local node THREE_DATA="$WORK/builds/$1"
+  three_ports
+  for node in 1 2 3; do start_one_of akkord "$node"; done
+  for node in 1 2 3; do await_port "${HOSTS[$node]}:${KAFKA_PORTS[$node]}" "${NODES[$node]}"; done
   replicated pings 1
-  tool Ping "$AT" pings "$LATENCY_MESSAGES" | awk '{ print $1 }' >>"$WORK/$1-three-p50"
-  for node in 1 2 3; do end 9 "${NODES[$node]}"; done
-  rm -rf "$WORK/data"
+  RUNNING+=("$1=$AT=${NODES[1]},${NODES[2]},${NODES[3]}")
+}
+
+# Both builds run, and take the sends in turn.
+kafka_port_of_builds() { # one|three, the builds in their order
+  local nodes=$1 which kind rate cpu running server pids pid RUNNING=()
+  shift
+  for which in "$@"; do HOME_OF_AKKORD=${BUILD_HOMES[$which]} "${nodes}_of_build" "$which"; done
+  tool InTurn "$WORK" "$BUILDS_RECORDS" "$BUILDS_SENDS" "${RUNNING[@]}" >"$WORK/produced"
+  while read -r which kind rate cpu; do
+    echo "$rate" >>"$WORK/$which-$nodes-$kind"
+    echo "$cpu" >>"$WORK/$which-$nodes-$kind-cpu"
+  done <"$WORK/produced"
+  for running in "${RUNNING[@]}"; do
+    IFS='=' read -r which server pids <<<"$running"
+    if [ "$nodes" = three ]; then
+      tool Ping "$server" pings "$LATENCY_MESSAGES" | awk '{ print $1 }' >>"$WORK/$which-three-p50"
+    fi
+  done
+  for running in "${RUNNING[@]}"; do
+    pids=${running##*=}
+    for pid in ${pids//,/ }; do end 9 "$pid"; done
+  done
+  rm -rf "$WORK/builds"
 }
 
 of_both_builds() { # label, unit, suffix of the two files
@@ -41,27 +67,29 @@ of_both_builds() { # label, unit, suffix of the two files
 }
 
 builds() {
-  local round which this=$HOME_OF_AKKORD HOME_OF_AKKORD
+  local round order which nodes label
   [ -x "${OTHER_BUILD:-}/bin/akkord" ] || die "OTHER_BUILD must name another checkout, with its bin/akkord"
+  local -A BUILD_HOMES=([this]=$HOME_OF_AKKORD [other]=$OTHER_BUILD)
   "$OTHER_BUILD/bin/akkord" --version >/dev/null # builds on first use
   build_kafka
   NODES=(0 0 0 0)
   for ((round = 1; round <= ROUNDS; round++)); do
-    for which in $([ $((round % 2)) = 1 ] && echo this other || echo other this); do
-      say "builds: round $round of $ROUNDS, $which"
-      if [ "$which" = this ]; then HOME_OF_AKKORD=$this; else HOME_OF_AKKORD=$OTHER_BUILD; fi
-      one_node_of_build "$which"
-      three_nodes_of_build "$which"
-    done
+    say "builds: round $round of $ROUNDS"
+    if [ $((round % 2)) = 1 ]; then order=(this other); else order=(other this); fi
+    for which in "${order[@]}"; do HOME_OF_AKKORD=${BUILD_HOMES[$which]} grpc_of_build "$which"; done
+    for nodes in one three; do kafka_port_of_builds "$nodes" "${order[@]}"; done
   done
   of_both_builds "first record, empty" ms first
   of_both_builds "ProduceStream" MiB/s in
   of_both_builds "  CPU a GiB" s in-cpu
   of_both_builds "FetchStream" MiB/s out
   of_both_builds "  CPU a GiB" s out-cpu
-  for which in small:"16 KiB batches" large:"128 KiB batches" lz4:"128 KiB batches, lz4"; do
-    of_both_builds "three nodes, ${which#*:}" MB/s "three-${which%%:*}"
-    of_both_builds "  CPU of all a GiB" s "three-${which%%:*}-cpu"
+  for nodes in one three; do
+    if [ $nodes = one ]; then label="one node"; else label="three nodes"; fi
+    for which in small:"16 KiB batches" large:"128 KiB batches" lz4:"128 KiB batches, lz4"; do
+      of_both_builds "$label, ${which#*:}" MB/s "$nodes-${which%%:*}"
+      of_both_builds "  CPU of all a GiB" s "$nodes-${which%%:*}-cpu"
+    done
   done
   of_both_builds "three nodes, there and back, median" ms three-p50
 }

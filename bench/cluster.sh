@@ -25,7 +25,7 @@ cluster_command() { # akkord|kafka, node -> the words of the command, one a line
   if [ "${#NAMESPACES[@]}" -gt 0 ]; then printf '%s\n' ip netns exec "${NAMESPACES[$2]}"; fi
   if [ "$1" = akkord ]; then
     all="${HOSTS[1]}:${OTHER_PORTS[0]},${HOSTS[2]}:${OTHER_PORTS[1]},${HOSTS[3]}:${OTHER_PORTS[2]}"
-    printf '%s\n' "$HOME_OF_AKKORD/bin/akkord" start --node-id "$2" --data "$WORK/data/$2" --host "${HOSTS[$2]}" \
+    printf '%s\n' "$HOME_OF_AKKORD/bin/akkord" start --node-id "$2" --data "${THREE_DATA:-$WORK/data}/$2" --host "${HOSTS[$2]}" \
       --kafka-port "${KAFKA_PORTS[$2]}" --cluster-port "${OTHER_PORTS[$2 - 1]}" --grpc-port "${OTHER_PORTS[$2 + 2]}" --join "$all"
   else
     printf '%s\n' "$JAVA" -Xmx1G -Xms1G -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 \

@@ -23,11 +23,11 @@ import org.apache.kafka.tools.ProducerPerformance;
  */
 public final class Produce {
 
-    private static final int RECORD_BYTES = 1024;
+    static final int RECORD_BYTES = 1024;
     private static final int REPLICAS = 3;
     private static final double TICKS_PER_SECOND = 100; // of /proc, on Linux
     private static final Pattern RESULT = Pattern.compile("(\\d+) records sent.*\\(([\\d.]+) MB/sec\\)");
-    private static final String[][] KINDS = {
+    static final String[][] KINDS = {
         {"small"},
         {"large", "batch.size=131072", "linger.ms=5"},
         {"lz4", "batch.size=131072", "linger.ms=5", "compression.type=lz4"}
@@ -50,7 +50,7 @@ public final class Produce {
         }
     }
 
-    private static double send(String server, String topic, long records, String[] kind) throws Exception {
+    static double send(String server, String topic, long records, String[] kind) throws Exception {
         List<String> words = new ArrayList<>(List.of("--bootstrap-server", server, "--topic", topic));
         words.addAll(List.of("--num-records", "" + records, "--record-size", "" + RECORD_BYTES, "--throughput", "-1"));
         words.addAll(List.of("--command-property", "acks=all"));
@@ -73,7 +73,7 @@ public final class Produce {
      * Where the host of a virtual machine takes back free memory, the first write to a page costs ten times as much. What was
      * just given back by a file is what the system takes next, so the brokers' files get pages that are there.
      */
-    private static void touchMemory(Path folder, long bytes) throws IOException {
+    static void touchMemory(Path folder, long bytes) throws IOException {
         Path empty = Files.createTempFile(folder, "empty", "");
         try (FileChannel file = FileChannel.open(empty, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(1), bytes);
@@ -84,7 +84,7 @@ public final class Produce {
         }
     }
 
-    private static double cpuSeconds(List<String> nodes) throws IOException {
+    static double cpuSeconds(List<String> nodes) throws IOException {
         double ticks = 0;
         for (String node : nodes) {
             String stat = Files.readString(Path.of("/proc", node, "stat"));
