@@ -99,7 +99,7 @@ public final class ProduceCommand implements Callable<Integer> {
     @Option(
             names = "--header",
             paramLabel = "NAME=VALUE",
-            converter = ProduceOptions.HeaderConverter.class,
+            converter = HeaderConverter.class,
             description = "A header for every record; repeatable.")
     private final List<Header> headers = new ArrayList<>();
 

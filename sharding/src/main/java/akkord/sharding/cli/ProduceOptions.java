@@ -2,8 +2,6 @@ package akkord.sharding.cli;
 
 import akkord.protocol.grpc.v1.Acks;
 import akkord.protocol.grpc.v1.Compression;
-import akkord.protocol.grpc.v1.Header;
-import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -25,19 +23,6 @@ final class ProduceOptions {
                 case "none", "0" -> Acks.ACKS_NONE;
                 default -> throw new TypeConversionException("'" + text + "' is not one of all, leader, none");
             };
-        }
-    }
-
-    /** Names may repeat, as in Kafka. */
-    static final class HeaderConverter implements ITypeConverter<Header> {
-        @Override
-        public Header convert(String text) {
-            int equals = text.indexOf('=');
-            if (equals < 0) throw new TypeConversionException("'" + text + "' is not NAME=VALUE");
-            return Header.newBuilder()
-                    .setName(text.substring(0, equals))
-                    .setValue(ByteString.copyFromUtf8(text.substring(equals + 1)))
-                    .build();
         }
     }
 

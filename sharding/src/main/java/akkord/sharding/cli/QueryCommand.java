@@ -65,7 +65,7 @@ public final class QueryCommand implements Callable<Integer> {
     @Option(
             names = "--header",
             paramLabel = "NAME[=VALUE]",
-            converter = HeaderConverter.class,
+            converter = SoughtHeaderConverter.class,
             description = "The record has this header, with that value if one is given; may be repeated.")
     private final List<Header> headers = new ArrayList<>();
 
@@ -114,12 +114,12 @@ public final class QueryCommand implements Callable<Integer> {
     @Option(names = "--quiet", description = "No progress on standard error.")
     private boolean quiet;
 
-    static final class HeaderConverter implements ITypeConverter<Header> {
+    static final class SoughtHeaderConverter implements ITypeConverter<Header> {
         @Override
         public Header convert(String text) {
             int equals = text.indexOf('=');
             if (equals < 0) return Header.newBuilder().setName(text).build();
-            return new ProduceOptions.HeaderConverter().convert(text);
+            return new HeaderConverter().convert(text);
         }
     }
 
