@@ -39,10 +39,10 @@ final class ClusterService implements Cluster {
     /** How long this node may be behind the controller. */
     private static final Duration SHOWN_WITHIN = Duration.ofSeconds(15);
 
-    private final DoorContext context;
+    private final ClusterContext context;
     private final FolderCalls folders;
 
-    ClusterService(DoorContext context) {
+    ClusterService(ClusterContext context) {
         this.context = context;
         this.folders = new FolderCalls(context);
     }

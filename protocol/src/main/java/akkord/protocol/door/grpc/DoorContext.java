@@ -13,9 +13,10 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.share.ShareAccess;
+import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.transaction.TransactionAccess;
 
-/** What the door sees of the node behind it. */
+/** What the door sees of the node behind it. Each subject is given its own part only. */
 public record DoorContext(
         int nodeId,
         LocalPartitions partitions,
@@ -58,6 +59,30 @@ public record DoorContext(
                 version,
                 BalanceAccess.NONE,
                 DoorSecurity.OPEN);
+    }
+
+    LocalLeaders leaders() {
+        return new LocalLeaders(nodeId, partitions, metadata);
+    }
+
+    TopicContext forTopics(DoorSettings door) {
+        return new TopicContext(
+                nodeId,
+                partitions,
+                metadata,
+                controller,
+                leaders(),
+                settings,
+                door.topicServesWithin(),
+                door.topicServesCheckInterval());
+    }
+
+    ClusterContext forCluster() {
+        return new ClusterContext(nodeId, partitions, metadata, controller, events, folders, version);
+    }
+
+    ShareOffsets shareOffsets() {
+        return new ShareOffsets(this::groups, this::shares);
     }
 
     PeerPorts peers(ActorSystem<?> system) {

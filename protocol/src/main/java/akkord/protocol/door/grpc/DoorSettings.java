@@ -7,19 +7,10 @@ import java.time.Duration;
 record DoorSettings(
         int messageBytesMax,
         long refusedDrainBytesMax,
-        int produceInFlightMax,
-        long produceInFlightBytesMax,
-        int produceWaitingMax,
+        ProduceSettings produce,
+        FetchSettings fetch,
         Duration topicServesWithin,
         Duration topicServesCheckInterval,
-        int fetchBytesDefault,
-        int fetchBytesMax,
-        long fetchInFlightBytesMax,
-        int fetchBytesLeast,
-        int fetchStreamsReadingMax,
-        Duration fetchWaitMax,
-        int batchDecompressedBytesMax,
-        Duration answerSlack,
         Duration recheckInterval,
         Duration quotaWaitMax,
         Duration unbindDeadline) {
@@ -29,22 +20,34 @@ record DoorSettings(
         return new DoorSettings(
                 bytes(grpc, "max-message-size"),
                 grpc.getBytes("refused-drain-size-max"),
+                produce(grpc),
+                fetch(grpc),
+                grpc.getDuration("topic-serves-within"),
+                grpc.getDuration("topic-serves-check-interval"),
+                grpc.getDuration("recheck-interval"),
+                grpc.getDuration("quota-wait-max"),
+                grpc.getDuration("unbind-deadline"));
+    }
+
+    private static ProduceSettings produce(Config grpc) {
+        return new ProduceSettings(
                 grpc.getInt("produce-in-flight-max"),
                 grpc.getBytes("produce-in-flight-size-max"),
                 grpc.getInt("produce-waiting-max"),
-                grpc.getDuration("topic-serves-within"),
-                grpc.getDuration("topic-serves-check-interval"),
+                bytes(grpc, "max-message-size"),
+                bytes(grpc, "batch-decompressed-size-max"),
+                grpc.getDuration("answer-slack"));
+    }
+
+    private static FetchSettings fetch(Config grpc) {
+        return new FetchSettings(
                 bytes(grpc, "fetch-size-default"),
                 bytes(grpc, "fetch-size-max"),
                 grpc.getBytes("fetch-in-flight-size-max"),
                 bytes(grpc, "fetch-size-least"),
                 grpc.getInt("fetch-streams-reading-max"),
                 grpc.getDuration("fetch-wait-max"),
-                bytes(grpc, "batch-decompressed-size-max"),
-                grpc.getDuration("answer-slack"),
-                grpc.getDuration("recheck-interval"),
-                grpc.getDuration("quota-wait-max"),
-                grpc.getDuration("unbind-deadline"));
+                bytes(grpc, "batch-decompressed-size-max"));
     }
 
     private static int bytes(Config config, String path) {

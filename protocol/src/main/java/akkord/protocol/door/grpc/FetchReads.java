@@ -27,25 +27,25 @@ final class FetchReads {
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ActorSystem<?> system;
-    private final DoorSettings settings;
+    private final FetchSettings settings;
     private final PartitionReader reader;
     private final Executor files;
     private final FetchBytes bytes;
     private final ReadTurns turns;
 
-    FetchReads(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
+    FetchReads(ActorSystem<?> system, LocalLeaders leaders, FetchSettings settings) {
         this.system = system;
         this.settings = settings;
-        this.reader = new PartitionReader(new LocalLeaders(context), settings.batchDecompressedBytesMax());
+        this.reader = new PartitionReader(leaders, settings.batchDecompressedBytesMax());
         this.files = system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher"));
-        this.bytes = new FetchBytes(settings.fetchInFlightBytesMax(), settings.fetchBytesLeast());
-        this.turns = new ReadTurns(settings.fetchStreamsReadingMax());
+        this.bytes = new FetchBytes(settings.inFlightBytesMax(), settings.bytesLeast());
+        this.turns = new ReadTurns(settings.streamsReadingMax());
     }
 
     int bytesMax(FetchRequest request) {
         int asked = request.getMaxBytes();
-        if (asked == 0) return settings.fetchBytesDefault();
-        return asked < 0 ? settings.fetchBytesMax() : Math.min(asked, settings.fetchBytesMax());
+        if (asked == 0) return settings.bytesDefault();
+        return asked < 0 ? settings.bytesMax() : Math.min(asked, settings.bytesMax());
     }
 
     /** See {@link ReadTurns#until}. */

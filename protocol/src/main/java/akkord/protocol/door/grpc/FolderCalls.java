@@ -30,9 +30,9 @@ final class FolderCalls {
     private static final Comparator<FolderReplica> BY_NAME =
             Comparator.comparing(FolderReplica::getTopic).thenComparingInt(FolderReplica::getPartition);
 
-    private final DoorContext context;
+    private final ClusterContext context;
 
-    FolderCalls(DoorContext context) {
+    FolderCalls(ClusterContext context) {
         this.context = context;
     }
 

@@ -31,6 +31,7 @@ import akkord.protocol.grpc.v1.MemberPartition;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsResponse;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.share.ShareOffsets;
@@ -53,16 +54,16 @@ final class GroupsService implements Groups {
     private static final int NO_EPOCH = -1;
     private static final long AS_SET = -1;
 
-    private final DoorContext context;
+    private final MetadataCache metadata;
     private final GroupAccess groups;
     private final ShareOffsets shares;
     private final LocalLeaders led;
 
-    GroupsService(DoorContext context) {
-        this.context = context;
-        this.groups = context.groups();
-        this.shares = new ShareOffsets(context::groups, context::shares);
-        this.led = new LocalLeaders(context);
+    GroupsService(GroupAccess groups, ShareOffsets shares, MetadataCache metadata, LocalLeaders led) {
+        this.metadata = metadata;
+        this.groups = groups;
+        this.shares = shares;
+        this.led = led;
     }
 
     @Override
@@ -113,12 +114,12 @@ final class GroupsService implements Groups {
     }
 
     private int partitionCount(String topic) {
-        TopicImage known = context.metadata().image().topics().get(topic);
+        TopicImage known = metadata.image().topics().get(topic);
         return known == null ? 0 : known.partitions().size();
     }
 
     private List<TopicPartition> named(List<TopicIdPartitions> partitions) {
-        Map<TopicId, String> names = context.metadata().image().topicNames();
+        Map<TopicId, String> names = metadata.image().topicNames();
         List<TopicPartition> named = new ArrayList<>();
         for (TopicIdPartition partition : TopicIdPartitions.each(partitions)) {
             String topic = names.get(partition.topic());
@@ -142,10 +143,7 @@ final class GroupsService implements Groups {
     private List<GroupOffset> ofShares(List<ShareOffsets.Stand> stands) {
         List<GroupOffset> offsets = new ArrayList<>();
         for (ShareOffsets.Stand stand : stands) {
-            String topic = context.metadata()
-                    .image()
-                    .topicNames()
-                    .get(stand.partition().topic());
+            String topic = metadata.image().topicNames().get(stand.partition().topic());
             if (topic == null || stand.state().startOffset() == ShareReply.State.NEVER_READ) continue;
             TopicPartition partition =
                     new TopicPartition(topic, stand.partition().partition());
@@ -215,7 +213,7 @@ final class GroupsService implements Groups {
         Map<TopicIdPartition, Long> starts = new HashMap<>();
         for (OffsetToCommit offset : offsets)
             starts.put(new TopicIdPartition(offset.topicId(), offset.partition().partition()), offset.offset());
-        return shares.set(name, starts, context.metadata().image().version()).thenApply(changed -> {
+        return shares.set(name, starts, metadata.image().version()).thenApply(changed -> {
             Refusal why = changed.why() != null
                     ? changed.why()
                     : changed.refused().values().stream().findFirst().orElse(null);

@@ -1,14 +1,13 @@
 package akkord.protocol.door.grpc;
 
-import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.grpc.javadsl.ServerReflection;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.function.Function;
-import akka.stream.javadsl.Source;
 import akkord.protocol.config.GroupConfigs;
+import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.door.grpc.backup.BackupContext;
 import akkord.protocol.door.grpc.backup.BackupsService;
 import akkord.protocol.door.grpc.balance.BalanceService;
@@ -45,8 +44,6 @@ import akkord.protocol.grpc.v1.Features;
 import akkord.protocol.grpc.v1.FeaturesHandlerFactory;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchHandlerFactory;
-import akkord.protocol.grpc.v1.FetchRequest;
-import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.GroupsHandlerFactory;
 import akkord.protocol.grpc.v1.Monitor;
@@ -54,8 +51,6 @@ import akkord.protocol.grpc.v1.MonitorClient;
 import akkord.protocol.grpc.v1.MonitorHandlerFactory;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.PeersHandlerFactory;
-import akkord.protocol.grpc.v1.ProduceRequest;
-import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.ProducerHandlerFactory;
 import akkord.protocol.grpc.v1.Query;
@@ -69,7 +64,6 @@ import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.share.DeadLetters;
-import akkord.protocol.share.ShareOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -94,25 +88,26 @@ final class GrpcServices {
 
     /** Each method of these needs a row in {@code MethodRights}. */
     static Services create(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
-        TopicCreation creation = new TopicCreation(system, context, settings);
-        RemoteFetch everywhere = everywhere(system, context, settings);
-        Fetch fetch = fetch(everywhere::fetch, everywhere::fetchStream);
-        ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, everywhere.forMembers()));
-        ProduceCall produce = new ProduceCall(system, context, settings, creation);
-        GroupsService groups = new GroupsService(context);
+        TopicContext topics = context.forTopics(settings);
+        TopicCreation creation = new TopicCreation(system, topics);
+        RemoteFetch fetch = new RemoteFetch(context.peers(system), context.leaders(), settings.fetch());
+        ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, fetch.forMembers()));
+        ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
+        GroupsService groups =
+                new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
         MonitorService monitor = monitor(system, context, groups);
         List<ServiceRow<?>> rows = new ArrayList<>(List.of(
                 new ServiceRow<>(
                         Producer.description,
                         Producer.class,
-                        producer(produce, settings),
+                        new ProducerService(produce, settings.produce()),
                         ProducerHandlerFactory::create),
                 new ServiceRow<>(Fetch.description, Fetch.class, fetch, FetchHandlerFactory::create),
                 new ServiceRow<>(Query.description, Query.class, queries(system, context), QueryHandlerFactory::create),
                 new ServiceRow<>(
                         Topics.description,
                         Topics.class,
-                        new TopicsService(context, creation),
+                        new TopicsService(topics, creation),
                         TopicsHandlerFactory::create),
                 new ServiceRow<>(Monitor.description, Monitor.class, monitor, MonitorHandlerFactory::create),
                 new ServiceRow<>(Groups.description, Groups.class, groups, GroupsHandlerFactory::create),
@@ -138,7 +133,7 @@ final class GrpcServices {
                 new ServiceRow<>(
                         Cluster.description,
                         Cluster.class,
-                        new ClusterService(context),
+                        new ClusterService(context.forCluster()),
                         ClusterHandlerFactory::create)));
         HealthService health = new HealthService(
                 rows.stream().map(row -> row.description().name()).collect(Collectors.toSet()));
@@ -147,7 +142,10 @@ final class GrpcServices {
                 rows.stream().map(ServiceRow::description).toList(), system);
         // not shown to clients
         rows.add(new ServiceRow<>(
-                Peers.description, Peers.class, peers(produce, settings), PeersHandlerFactory::create));
+                Peers.description,
+                Peers.class,
+                new PeersService(produce, settings.produce()),
+                PeersHandlerFactory::create));
         return new Services(
                 List.copyOf(rows),
                 reflection,
@@ -165,9 +163,9 @@ final class GrpcServices {
                         context.metadata(),
                         context.controller(),
                         context.partitions(),
-                        new LocalLeaders(context),
+                        context.leaders(),
                         context.groups(),
-                        new ShareOffsets(context::groups, context::shares),
+                        context.shareOffsets(),
                         context.transactions(),
                         topic -> configs.of(topic).cleanupPolicy().compacts()));
     }
@@ -205,7 +203,7 @@ final class GrpcServices {
                 position -> groups.toCommit(position.getTopic(), position.getPartition(), position.getOffset()),
                 settings);
         return new TransactionsService(
-                inside, new OpenTransactions(context.peers(system), new LocalLeaders(context), context.transactions()));
+                inside, new OpenTransactions(context.peers(system), context.leaders(), context.transactions()));
     }
 
     private static Security security(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
@@ -248,7 +246,7 @@ final class GrpcServices {
                 context.partitions(),
                 context.metadata(),
                 topic -> configs.of(topic).minInsyncReplicas(),
-                new FolderCalls(context)::disks,
+                new FolderCalls(context.forCluster())::disks,
                 () -> context.groups().listHere(),
                 groups::describe,
                 peers::of,
@@ -261,57 +259,22 @@ final class GrpcServices {
                 context.peers(system), QueryClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE)
                         .flowControlWindow(QUERY_WINDOW_BYTES));
         return new QueryService(new QueryContext(
-                new LocalLeaders(context),
+                context.leaders(),
                 peers::of,
-                failure -> GrpcStatuses.failure(RemoteFetch.why(GrpcStatuses.cause(failure))),
+                RemoteFetch::failure,
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),
                 QuerySettings.from(system.settings().config().getConfig("akkord.grpc"))));
     }
 
-    private static Peers peers(ProduceCall produce, DoorSettings settings) {
-        InFlightBytes inFlight = new InFlightBytes(settings.produceInFlightBytesMax(), settings.produceWaitingMax());
-        return new PeersService(produce, inFlight, settings.produceWaitingMax());
-    }
-
-    private static Producer producer(ProduceCall produce, DoorSettings settings) {
-        InFlightBytes inFlight = new InFlightBytes(settings.produceInFlightBytesMax(), settings.produceWaitingMax());
-        ProduceStreamCall stream = new ProduceStreamCall(produce, inFlight, settings.produceInFlightMax());
-        return new Producer() {
-            @Override
-            public CompletionStage<ProduceResponse> produce(ProduceRequest in) {
-                int bytes = in.getSerializedSize();
-                return inFlight.take(bytes).thenCompose(turn -> produce.produce(in)
-                        .whenComplete((response, failure) -> inFlight.giveBack(bytes)));
-            }
-
-            @Override
-            public Source<ProduceResponse, NotUsed> produceStream(Source<ProduceRequest, NotUsed> in) {
-                return stream.produceStream(in);
-            }
-        };
-    }
-
-    private static RemoteFetch everywhere(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
-        FetchReads reads = new FetchReads(system, context, settings);
-        FetchCall fetch = new FetchCall(reads, settings.fetchWaitMax());
-        FetchStreamCall stream = new FetchStreamCall(reads);
-        Fetch here = fetch(fetch::fetch, stream::fetchStream);
-        return new RemoteFetch(context.peers(system), new LocalLeaders(context), here);
-    }
-
-    private static Fetch fetch(
-            java.util.function.Function<FetchRequest, CompletionStage<FetchResponse>> once,
-            java.util.function.Function<FetchRequest, Source<FetchResponse, NotUsed>> streaming) {
-        return new Fetch() {
-            @Override
-            public CompletionStage<FetchResponse> fetch(FetchRequest in) {
-                return once.apply(in);
-            }
-
-            @Override
-            public Source<FetchResponse, NotUsed> fetchStream(FetchRequest in) {
-                return streaming.apply(in);
-            }
-        };
+    private static ProduceContext writing(
+            ActorSystem<?> system, DoorContext context, DoorSettings settings, TopicCreation creation) {
+        return new ProduceContext(
+                context.metadata(),
+                context.leaders(),
+                creation,
+                new TopicConfigs(context.settings()),
+                new ProducerIds(context.nodeId(), context.controller()),
+                context.peers(system),
+                settings.produce());
     }
 }

@@ -7,21 +7,27 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.grpc.transaction.PartitionLeaders;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.PartitionView;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the partitions that this node leads, and says why another one is not here. */
 final class LocalLeaders implements PartitionLeaders {
 
-    private final DoorContext context;
+    private final int nodeId;
+    private final LocalPartitions partitions;
+    private final MetadataCache metadata;
 
-    LocalLeaders(DoorContext context) {
-        this.context = context;
+    LocalLeaders(int nodeId, LocalPartitions partitions, MetadataCache metadata) {
+        this.nodeId = nodeId;
+        this.partitions = partitions;
+        this.metadata = metadata;
     }
 
     /** The partition, which this node leads; a {@link RefusedException} that says where it is otherwise. */
@@ -41,7 +47,7 @@ final class LocalLeaders implements PartitionLeaders {
     /** Null unless this node leads it. The replica of a deleted topic may still be there, and is not it. */
     @Override
     public @Nullable LocalPartition find(TopicPartition partition) {
-        LocalPartition local = context.partitions().find(partition);
+        LocalPartition local = partitions.find(partition);
         if (local == null) return null;
         PartitionView view = local.view();
         return view.role() == PartitionView.Role.LEADER && isOfPresentTopic(view) ? local : null;
@@ -51,16 +57,16 @@ final class LocalLeaders implements PartitionLeaders {
     @Override
     public @Nullable NodeImage elsewhere(TopicPartition partition) {
         if (find(partition) != null) return null;
-        MetadataImage image = context.metadata().image();
+        MetadataImage image = metadata.image();
         return image.partition(partition)
-                .filter(known -> known.leader() != context.nodeId())
+                .filter(known -> known.leader() != nodeId)
                 .map(known -> image.nodes().get(known.leader()))
                 .orElse(null);
     }
 
     /** As far as this node knows, and in the same life of that one. */
     boolean isLedBy(NodeImage node, TopicPartition partition) {
-        MetadataImage image = context.metadata().image();
+        MetadataImage image = metadata.image();
         NodeImage now = image.nodes().get(node.id());
         return now != null
                 && now.incarnation().equals(node.incarnation())
@@ -70,8 +76,7 @@ final class LocalLeaders implements PartitionLeaders {
     }
 
     private boolean isOfPresentTopic(PartitionView view) {
-        return context.metadata()
-                .image()
+        return metadata.image()
                 .topic(view.partition().topic())
                 .filter(topic -> topic.id().equals(view.topicId()))
                 .isPresent();
@@ -89,8 +94,7 @@ final class LocalLeaders implements PartitionLeaders {
         TopicName.refusal(name).ifPresent(refusal -> {
             throw new RefusedException(refusal);
         });
-        return context.metadata()
-                .image()
+        return metadata.image()
                 .topic(name)
                 .orElseThrow(() -> new RefusedException(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic \"" + name + "\""));
@@ -98,13 +102,13 @@ final class LocalLeaders implements PartitionLeaders {
 
     private Refusal whyNot(TopicPartition partition) {
         TopicImage topic = topic(partition.topic());
-        int partitions = topic.partitions().size();
-        if (partition.partition() < 0 || partition.partition() >= partitions)
+        int count = topic.partitions().size();
+        if (partition.partition() < 0 || partition.partition() >= count)
             return new Refusal(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic \"" + topic.name() + "\" has no partition " + partition.partition() + ": it has "
-                            + partitions + ", numbered from 0");
-        LocalPartition local = context.partitions().find(partition);
+                    "topic \"" + topic.name() + "\" has no partition " + partition.partition() + ": it has " + count
+                            + ", numbered from 0");
+        LocalPartition local = partitions.find(partition);
         if (local != null && local.view().topicId().equals(topic.id())) {
             Refusal offline = local.view().offlineReason();
             if (local.view().role() == PartitionView.Role.OFFLINE && offline != null) return offline;
@@ -116,17 +120,17 @@ final class LocalLeaders implements PartitionLeaders {
     private Refusal elsewhere(TopicPartition partition, int leader) {
         if (leader == PartitionImage.NO_LEADER)
             return new Refusal(ErrorCode.LEADER_NOT_AVAILABLE, "partition " + partition + " has no leader now; retry");
-        if (leader == context.nodeId())
+        if (leader == nodeId)
             return new Refusal(
                     ErrorCode.LEADER_NOT_AVAILABLE, "partition " + partition + " is being opened by this node; retry");
         return new Refusal(
                 ErrorCode.NOT_LEADER_OR_FOLLOWER,
                 "partition " + partition + " is led by node " + leader + address(leader) + ", not by this node "
-                        + context.nodeId() + ": ask that one");
+                        + nodeId + ": ask that one");
     }
 
     private String address(int node) {
-        MetadataImage image = context.metadata().image();
+        MetadataImage image = metadata.image();
         NodeImage leader = image.nodes().get(node);
         return leader == null ? "" : " at " + leader.host() + ":" + leader.grpcPort();
     }

@@ -23,13 +23,14 @@ final class PeersService implements Peers {
 
     private final ProduceCall produce;
     private final InFlightBytes inFlight;
+
+    /** Requests of one node that may wait for a partition. */
     private final int waitingMax;
 
-    /** @param waitingMax requests of one node that may wait for a partition */
-    PeersService(ProduceCall produce, InFlightBytes inFlight, int waitingMax) {
+    PeersService(ProduceCall produce, ProduceSettings settings) {
         this.produce = produce;
-        this.inFlight = inFlight;
-        this.waitingMax = waitingMax;
+        this.inFlight = new InFlightBytes(settings.inFlightBytesMax(), settings.waitingMax());
+        this.waitingMax = settings.waitingMax();
     }
 
     @Override

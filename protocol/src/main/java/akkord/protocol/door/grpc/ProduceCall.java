@@ -44,7 +44,7 @@ final class ProduceCall {
     /** Mostly this node has some; else a controller must be there. */
     private static final Duration ID_WITHIN = Duration.ofSeconds(1);
 
-    private final DoorSettings settings;
+    private final ProduceSettings settings;
     private final TopicCreation creation;
     private final TopicConfigs configs;
     private final LocalLeaders led;
@@ -56,19 +56,19 @@ final class ProduceCall {
     private final ProducerIds ids;
     private final KeylessTurns turns = new KeylessTurns();
 
-    ProduceCall(ActorSystem<?> system, DoorContext context, DoorSettings settings, TopicCreation creation) {
-        this.settings = settings;
-        this.creation = creation;
-        this.configs = new TopicConfigs(context.settings());
-        this.led = new LocalLeaders(context);
-        this.elsewhere = new RemoteProduce(context.peers(system), settings);
+    ProduceCall(ActorSystem<?> system, ProduceContext context) {
+        this.settings = context.settings();
+        this.creation = context.creation();
+        this.configs = context.configs();
+        this.led = context.leaders();
+        this.elsewhere = new RemoteProduce(context.peers(), settings);
         this.answering = system.executionContext();
         this.numbered = new NumberedAppends(
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
                 settings.batchDecompressedBytesMax());
         this.transactions = TransactionsSettings.from(system.settings().config().getConfig("akkord.grpc.transactions"));
         this.metadata = context.metadata();
-        this.ids = new ProducerIds(context.nodeId(), context.controller());
+        this.ids = context.ids();
     }
 
     /** Fails with a {@link RefusedException} when every part of the request was refused. */

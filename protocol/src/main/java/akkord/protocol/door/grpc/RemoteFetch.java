@@ -12,6 +12,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.grpc.access.PeerPorts;
+import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchClient;
 import akkord.protocol.grpc.v1.FetchRequest;
@@ -31,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what other nodes lead from those nodes, and what this node leads here; a client sees one answer, one stream. */
-final class RemoteFetch {
+final class RemoteFetch implements Fetch {
 
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
@@ -43,16 +44,17 @@ final class RemoteFetch {
     /** One node's share of a request. @param leader null: this node */
     private record Part(@Nullable NodeImage leader, Fetch node, FetchRequest request) {}
 
-    RemoteFetch(PeerPorts ports, LocalLeaders led, Fetch here) {
+    RemoteFetch(PeerPorts ports, LocalLeaders led, FetchSettings settings) {
         this.system = ports.system();
         this.led = led;
-        this.here = here;
+        this.here = new LocalFetch(system, led, settings);
         // what the other one lets out is for it to bound: a client there is given the same
         this.peers = new PeerClients<>(
                 ports, FetchClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
     }
 
-    Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {
+    @Override
+    public Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {
         List<Part> parts = parts(request);
         if (parts.size() == 1) return stream(parts.get(0));
         Source<FetchResponse, NotUsed> all = Source.empty();
@@ -138,7 +140,8 @@ final class RemoteFetch {
     }
 
     /** What is there anywhere, else the first that comes. */
-    CompletionStage<FetchResponse> fetch(FetchRequest request) {
+    @Override
+    public CompletionStage<FetchResponse> fetch(FetchRequest request) {
         List<Part> parts = parts(request);
         if (parts.size() == 1) return once(parts.get(0), parts.get(0).request());
         return all(parts, 0).thenCompose(now -> {
@@ -185,18 +188,22 @@ final class RemoteFetch {
     }
 
     private static FetchResponse refused(FetchRequest request, Throwable failure) {
-        Refusal why = why(GrpcStatuses.cause(failure));
+        Failure why = failure(failure);
         FetchResponse.Builder response = FetchResponse.newBuilder();
         for (PartitionFetch partition : request.getPartitionsList())
             response.addPartitions(PartitionRecords.newBuilder()
                     .setTopic(partition.getTopic())
                     .setPartition(partition.getPartition())
-                    .setError(GrpcStatuses.failure(why)));
+                    .setError(why));
         return response.build();
     }
 
-    /** Why a partition cannot be read, when a call to its leader has failed so. */
-    static Refusal why(Throwable failure) {
+    /** What a client is told of a partition when a call to its leader has failed so. */
+    static Failure failure(Throwable failure) {
+        return GrpcStatuses.failure(why(GrpcStatuses.cause(failure)));
+    }
+
+    private static Refusal why(Throwable failure) {
         if (failure instanceof RefusedException refused) return refused.refusal();
         if (failure instanceof StatusRuntimeException status) {
             ErrorCode code =

@@ -29,9 +29,9 @@ final class RemoteProduce {
     private final Duration slack;
     private final Map<Integer, PeerLink> links = new HashMap<>();
 
-    RemoteProduce(PeerPorts peers, DoorSettings settings) {
+    RemoteProduce(PeerPorts peers, ProduceSettings settings) {
         this.peers = peers;
-        this.waitingMax = settings.produceWaitingMax();
+        this.waitingMax = settings.waitingMax();
         this.slack = settings.answerSlack();
         this.partBytesMax = Math.min(PART_BYTES_MAX, Math.max(1, settings.messageBytesMax() / 2));
     }

@@ -27,22 +27,21 @@ import java.util.concurrent.CompletionStage;
 final class TopicCreation {
 
     private final ActorSystem<?> system;
-    private final DoorContext context;
-    private final DoorSettings settings;
+    private final TopicContext context;
     private final LocalLeaders led;
 
-    TopicCreation(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
+    TopicCreation(ActorSystem<?> system, TopicContext context) {
         this.system = system;
         this.context = context;
-        this.settings = settings;
-        this.led = new LocalLeaders(context);
+        this.led = context.leaders();
     }
 
     /** The topic; made first if there is none and the node makes topics on first use. */
     CompletionStage<TopicImage> existingOrNew(String name) {
         Optional<TopicImage> existing = context.metadata().image().topic(name);
         if (existing.isPresent()) return opened(existing.get());
-        if (!context.broker().autoCreateTopics() || TopicName.refusal(name).isPresent())
+        if (!context.settings().now().autoCreateTopics()
+                || TopicName.refusal(name).isPresent())
             return CompletableFuture.completedFuture(name).thenApply(led::topic);
         return orExisting(name, Map.of());
     }
@@ -80,20 +79,20 @@ final class TopicCreation {
 
     /** The topic as this node knows it, once it knows {@code version} and all its partitions serve. */
     CompletionStage<TopicImage> serving(String name, long version) {
-        long deadline = System.nanoTime() + settings.topicServesWithin().toNanos();
+        long deadline = System.nanoTime() + context.servesWithin().toNanos();
         return context.metadata()
                 .await(
                         image -> image.version() >= version
                                 && image.topic(name)
                                         .filter(TopicCreation::isLed)
                                         .isPresent(),
-                        settings.topicServesWithin())
+                        context.servesWithin())
                 .thenCompose(image -> servingHere(name, deadline));
     }
 
     /** The image of at least {@code version}. */
     CompletionStage<MetadataImage> known(ControllerCommand.TopicResult result) {
-        return context.metadata().await(image -> image.version() >= result.version(), settings.topicServesWithin());
+        return context.metadata().await(image -> image.version() >= result.version(), context.servesWithin());
     }
 
     /** The partitions led by this node come up without a message to us: look again until they have. */
@@ -105,7 +104,7 @@ final class TopicCreation {
                     ErrorCode.REQUEST_TIMED_OUT,
                     "topic \"" + name + "\" is created, but not all of its partitions serve yet");
         return Patterns.after(
-                settings.topicServesCheckInterval(), system.classicSystem(), () -> servingHere(name, deadlineNanos));
+                context.servesCheckInterval(), system.classicSystem(), () -> servingHere(name, deadlineNanos));
     }
 
     private boolean allServe(TopicImage topic) {

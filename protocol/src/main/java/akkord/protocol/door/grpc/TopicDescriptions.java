@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Topics as clients see them: what the metadata says, and of the partitions here also what they hold. */
 final class TopicDescriptions {
 
-    private final DoorContext context;
+    private final TopicContext context;
 
-    TopicDescriptions(DoorContext context) {
+    TopicDescriptions(TopicContext context) {
         this.context = context;
     }
 
@@ -65,7 +65,8 @@ final class TopicDescriptions {
     }
 
     private ConfigEntry entry(ConfigKey key, TopicImage topic) {
-        String value = TopicConfigSchema.effectiveText(key, topic.config(), context.broker());
+        String value = TopicConfigSchema.effectiveText(
+                key, topic.config(), context.settings().now());
         return ConfigEntry.newBuilder()
                 .setName(key.name())
                 .setValue(value == null ? "" : value)
@@ -77,6 +78,6 @@ final class TopicDescriptions {
     private String source(ConfigKey key, TopicImage topic) {
         if (topic.config().containsKey(key.name())) return "topic";
         String broker = key.brokerName();
-        return broker != null && context.broker().isSet(broker) ? "file" : "default";
+        return broker != null && context.settings().now().isSet(broker) ? "file" : "default";
     }
 }

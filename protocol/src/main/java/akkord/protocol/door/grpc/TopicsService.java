@@ -39,16 +39,16 @@ import java.util.function.Function;
 /** The calls about topics: each asks the controller and answers when this node knows the outcome. */
 final class TopicsService implements Topics {
 
-    private final DoorContext context;
+    private final TopicContext context;
     private final TopicCreation creation;
     private final TopicDescriptions descriptions;
     private final LocalLeaders led;
 
-    TopicsService(DoorContext context, TopicCreation creation) {
+    TopicsService(TopicContext context, TopicCreation creation) {
         this.context = context;
         this.creation = creation;
         this.descriptions = new TopicDescriptions(context);
-        this.led = new LocalLeaders(context);
+        this.led = context.leaders();
     }
 
     @Override

@@ -67,9 +67,8 @@ class EveryMethodTest {
     @Test
     void aMethodWithoutARowIsRefusedEvenToANode() {
         MemoryNode node = door.running.node;
-        DoorContext context = node.context();
-        Topics topics = new TopicsService(
-                context, new TopicCreation(door.running.system, context, DoorSettings.from(ConfigFactory.load())));
+        TopicContext context = node.context().forTopics(DoorSettings.from(ConfigFactory.load()));
+        Topics topics = new TopicsService(context, new TopicCreation(door.running.system, context));
         GuardedServices services = new GuardedServices(
                 List.of(new GuardedServices.Service<>(Topics.name, Topics.class, topics)),
                 Map.of(),

@@ -53,7 +53,7 @@ class FaultsTest extends DoorCalls {
 
     @Test
     void aClientThatGoesAwayIsNoFaultOfTheNode() {
-        assertThat(GrpcStatuses.status(new PeerClosedStreamException(3, "CANCEL", 8))
+        assertThat(GrpcStatuses.of(new PeerClosedStreamException(3, "CANCEL", 8))
                         .getCode())
                 .isEqualTo(Code.CANCELLED);
     }
