@@ -1,17 +1,17 @@
 package akkord.sharding;
 
-import akkord.sharding.cli.ClusterCommand;
-import akkord.sharding.cli.ConsumeCommand;
-import akkord.sharding.cli.GroupCommand;
-import akkord.sharding.cli.ProduceCommand;
-import akkord.sharding.cli.QueryCommand;
-import akkord.sharding.cli.TopicCommand;
-import akkord.sharding.cli.TransactionCommand;
 import akkord.sharding.cli.backup.BackupCommand;
 import akkord.sharding.cli.backup.RestoreCommand;
+import akkord.sharding.cli.cluster.ClusterCommand;
+import akkord.sharding.cli.consume.ConsumeCommand;
+import akkord.sharding.cli.group.GroupCommand;
+import akkord.sharding.cli.produce.ProduceCommand;
+import akkord.sharding.cli.query.QueryCommand;
 import akkord.sharding.cli.security.AclCommand;
 import akkord.sharding.cli.security.QuotaCommand;
 import akkord.sharding.cli.security.UserCommand;
+import akkord.sharding.cli.topic.TopicCommand;
+import akkord.sharding.cli.transaction.TransactionCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

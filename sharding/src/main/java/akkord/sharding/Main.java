@@ -1,7 +1,7 @@
 package akkord.sharding;
 
 import akkord.sharding.cli.Sentences;
-import akkord.sharding.cli.StandardOutput;
+import akkord.sharding.cli.output.StandardOutput;
 import java.util.List;
 import picocli.CommandLine;
 

@@ -37,7 +37,7 @@ public final class Connection {
         return servers.size() == 1 ? open(servers.get(0)) : servers().any();
     }
 
-    Servers servers() {
+    public Servers servers() {
         return new Servers(servers, this::open);
     }
 

@@ -4,12 +4,12 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /** Backslash escapes on the command line: {@code \n \t \r \0 \e \\ \xHH}; everything else is UTF-8. */
-final class Escapes {
+public final class Escapes {
 
     private Escapes() {}
 
     /** @throws IllegalArgumentException with a sentence, at an escape that means nothing */
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         int i = 0;
         while (i < text.length()) {

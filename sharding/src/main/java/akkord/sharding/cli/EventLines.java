@@ -2,6 +2,8 @@ package akkord.sharding.cli;
 
 import akkord.protocol.grpc.v1.ClusterEvent;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
+import akkord.sharding.cli.output.MessageJson;
+import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
 import java.io.PrintWriter;
@@ -15,7 +17,7 @@ import java.util.function.Predicate;
  * @param isWanted which of them
  * @param words for people: what stands behind the time
  */
-record EventLines(OutputFormat output, Predicate<ClusterEvent> isWanted, Function<ClusterEvent, String> words) {
+public record EventLines(OutputFormat output, Predicate<ClusterEvent> isWanted, Function<ClusterEvent, String> words) {
 
     /**
      * Until interrupted, or the node ends the stream, or nobody reads the lines.
@@ -23,7 +25,7 @@ record EventLines(OutputFormat output, Predicate<ClusterEvent> isWanted, Functio
      * @param last of the events from before, the latest so many first
      * @param max lines at most
      */
-    void print(Connection connection, int last, long max, PrintWriter out) throws InterruptedException {
+    public void print(Connection connection, int last, long max, PrintWriter out) throws InterruptedException {
         try (AkkordClient client = connection.open();
                 AnswerStream<WatchClusterRequest, ClusterEvent> events = client.watch(last);
                 Interrupt interrupt = Interrupt.calls(events::close)) {

@@ -6,7 +6,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** A record's header on the command line, as {@code NAME=VALUE}. Names may repeat, as in Kafka. */
-final class HeaderConverter implements ITypeConverter<Header> {
+public final class HeaderConverter implements ITypeConverter<Header> {
 
     @Override
     public Header convert(String text) {

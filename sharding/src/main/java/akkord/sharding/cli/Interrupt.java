@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * Lets Ctrl-C or SIGTERM end a command the way it would end by itself: the action tells it to stop, then
  * the JVM waits for it, but not for ever. Close it when the command is done.
  */
-final class Interrupt implements AutoCloseable {
+public final class Interrupt implements AutoCloseable {
 
     private static final long WAIT_SECONDS_MAX = 5;
 
@@ -21,7 +21,7 @@ final class Interrupt implements AutoCloseable {
     }
 
     /** @param stop tells the command to stop; called on another thread, once at most */
-    static Interrupt calls(Runnable stop) {
+    public static Interrupt calls(Runnable stop) {
         CountDownLatch done = new CountDownLatch(1);
         return new Interrupt(done, () -> {
             stop.run();
@@ -30,7 +30,7 @@ final class Interrupt implements AutoCloseable {
     }
 
     /** @param ending does all that is left to do, because the command itself cannot be woken */
-    static Interrupt runs(Runnable ending) {
+    public static Interrupt runs(Runnable ending) {
         return new Interrupt(new CountDownLatch(0), ending);
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Where the partitions of a topic end: only the node that leads one knows. */
-final class PartitionEnds {
+public final class PartitionEnds {
 
     private final String topic;
     private final Function<ServerAddress, AkkordClient> connect;
@@ -24,7 +24,7 @@ final class PartitionEnds {
     private @Nullable ServerRefusedException unanswered;
 
     /** @param connect to another node */
-    PartitionEnds(String topic, Function<ServerAddress, AkkordClient> connect) {
+    public PartitionEnds(String topic, Function<ServerAddress, AkkordClient> connect) {
         this.topic = topic;
         this.connect = connect;
     }
@@ -34,7 +34,7 @@ final class PartitionEnds {
      *
      * @throws CommandFailedException one has no leader that can be asked
      */
-    List<PartitionDescription> of(AkkordClient client, List<PartitionDescription> partitions)
+    public List<PartitionDescription> of(AkkordClient client, List<PartitionDescription> partitions)
             throws InterruptedException {
         List<PartitionDescription> complete = asFarAsKnown(client, partitions);
         for (PartitionDescription partition : complete) {
@@ -47,7 +47,7 @@ final class PartitionEnds {
     }
 
     /** The same, without the ends of those that have no such leader. */
-    List<PartitionDescription> asFarAsKnown(AkkordClient client, List<PartitionDescription> partitions)
+    public List<PartitionDescription> asFarAsKnown(AkkordClient client, List<PartitionDescription> partitions)
             throws InterruptedException {
         List<PartitionDescription> complete = new ArrayList<>(partitions.size());
         boolean all = partitions.stream().allMatch(PartitionDescription::hasHighWatermark);

@@ -59,7 +59,7 @@ public final class Sentences {
     }
 
     /** What a person is told. */
-    static String sentence(Throwable why) {
+    public static String sentence(Throwable why) {
         if (why instanceof NoSuchFileException none) return "There is no file " + none.getFile() + ".";
         if (why instanceof AccessDeniedException denied) return "The file " + denied.getFile() + " may not be read.";
         if (why instanceof UncheckedIOException && why.getCause() != null) return sentence(why.getCause());

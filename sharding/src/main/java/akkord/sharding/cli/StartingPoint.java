@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Where reading begins, in each partition. */
 @FunctionalInterface
-interface StartingPoint {
+public interface StartingPoint {
 
     StartingPoint EARLIEST = partition ->
             Start.newBuilder().setEarliest(Earliest.getDefaultInstance()).build();

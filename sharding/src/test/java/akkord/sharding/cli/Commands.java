@@ -1,5 +1,10 @@
 package akkord.sharding.cli;
 
+import akkord.sharding.cli.cluster.ClusterCommand;
+import akkord.sharding.cli.consume.ConsumeCommand;
+import akkord.sharding.cli.produce.ProduceCommand;
+import akkord.sharding.cli.topic.TopicCommand;
+import akkord.sharding.cli.transaction.TransactionCommand;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

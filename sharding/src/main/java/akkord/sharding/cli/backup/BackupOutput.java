@@ -3,9 +3,9 @@ package akkord.sharding.cli.backup;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.sharding.backup.BackupListener;
-import akkord.sharding.cli.Progress;
-import akkord.sharding.cli.Terminal;
-import akkord.sharding.cli.Text;
+import akkord.sharding.cli.output.Progress;
+import akkord.sharding.cli.output.Terminal;
+import akkord.sharding.cli.output.Text;
 import java.io.PrintWriter;
 import java.time.Instant;
 

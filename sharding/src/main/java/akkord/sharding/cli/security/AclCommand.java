@@ -6,7 +6,7 @@ import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.RemoveAclsRequest;
 import akkord.protocol.security.Acl;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Table;
+import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.SecurityMethods;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

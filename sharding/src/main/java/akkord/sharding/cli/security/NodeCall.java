@@ -2,9 +2,9 @@ package akkord.sharding.cli.security;
 
 import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.MessageJson;
-import akkord.sharding.cli.OutputFormat;
-import akkord.sharding.cli.Table;
+import akkord.sharding.cli.output.MessageJson;
+import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;

@@ -4,7 +4,7 @@ import akkord.protocol.grpc.v1.AlterQuotaRequest;
 import akkord.protocol.grpc.v1.ListQuotasRequest;
 import akkord.protocol.grpc.v1.QuotaDescription;
 import akkord.protocol.grpc.v1.QuotaHolder;
-import akkord.sharding.cli.Table;
+import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.SecurityMethods;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import akkord.protocol.grpc.v1.SetUserRequest;
 import akkord.protocol.grpc.v1.SetUserResponse;
 import akkord.protocol.grpc.v1.UserSummary;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Table;
+import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.SecurityMethods;
 import java.io.BufferedReader;
 import java.io.Console;

@@ -1,7 +1,0 @@
-package akkord.sharding.cli;
-
-/** How commands that list or describe print: for people, or for programs. */
-public enum OutputFormat {
-    TEXT,
-    JSON
-}

@@ -1,0 +1,38 @@
+package akkord.sharding.cli.cluster;
+
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord cluster}: names its subcommands. */
+@Command(
+        name = "cluster",
+        description =
+                "Describe the cluster and its disks, watch what happens in it, balance or drain nodes, move replicas among disks, end an upgrade, remove a node that has gone.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            ClusterDescribeCommand.class,
+            ClusterBalanceCommand.class,
+            ClusterDrainCommand.class,
+            ClusterFoldersCommand.class,
+            ClusterMoveReplicaCommand.class,
+            ClusterWatchCommand.class,
+            ClusterUpgradeCommand.class,
+            ClusterRemoveNodeCommand.class
+        })
+public final class ClusterCommand implements Runnable {
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Override
+    public void run() {
+        CommandSpec self = spec;
+        if (self != null)
+            throw new ParameterException(
+                    self.commandLine(),
+                    "Say what to do with the cluster: describe, balance, drain, folders, move-replica, watch, upgrade or remove-node.");
+    }
+}

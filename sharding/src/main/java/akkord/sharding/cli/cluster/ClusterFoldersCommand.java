@@ -1,0 +1,105 @@
+package akkord.sharding.cli.cluster;
+
+import akkord.protocol.grpc.v1.DescribeClusterRequest;
+import akkord.protocol.grpc.v1.DescribeFoldersRequest;
+import akkord.protocol.grpc.v1.DescribeFoldersResponse;
+import akkord.protocol.grpc.v1.FolderDescription;
+import akkord.protocol.grpc.v1.FolderReplica;
+import akkord.protocol.grpc.v1.NodeDescription;
+import akkord.sharding.cli.Checks;
+import akkord.sharding.cli.CommandFailedException;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.output.Table;
+import akkord.sharding.cli.output.Text;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.Methods;
+import akkord.sharding.client.ServerAddress;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord cluster folders}. */
+@Command(
+        name = "folders",
+        description = "Show the data folders of the nodes: space, replicas, and those on their way.",
+        footer = {"", "Examples:", "  akkord cluster folders", "  akkord cluster folders --node 2 --replicas"})
+final class ClusterFoldersCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--node", paramLabel = "N", description = "Only of this node.")
+    private @Nullable Integer only;
+
+    @Option(names = "--replicas", description = "Also each replica.")
+    private boolean replicas;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Table folders = new Table("NODE", "FOLDER", "FREE", "OF", "REPLICAS", "SIZE", "ARRIVING", "STATUS");
+        Table each = new Table("NODE", "REPLICA", "FOLDER", "SIZE", "LAG", "STATUS");
+        for (NodeDescription node : nodes()) {
+            try (AkkordClient client = connection.open(new ServerAddress(node.getHost(), node.getGrpcPort()))) {
+                DescribeFoldersResponse described =
+                        client.call(Methods.DESCRIBE_FOLDERS, DescribeFoldersRequest.getDefaultInstance());
+                described.getFoldersList().forEach(folder -> add(node.getId(), folder, folders, each));
+            }
+        }
+        PrintWriter out = Checks.out(spec);
+        folders.print(out);
+        if (!replicas) return 0;
+        out.println();
+        each.print(out);
+        return 0;
+    }
+
+    private List<NodeDescription> nodes() throws InterruptedException {
+        Integer wanted = only;
+        try (AkkordClient client = connection.open()) {
+            List<NodeDescription> nodes =
+                    client
+                            .call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance())
+                            .getNodesList()
+                            .stream()
+                            .filter(node -> wanted == null ? node.getStatus().equals("up") : node.getId() == wanted)
+                            .toList();
+            if (nodes.isEmpty()) throw new CommandFailedException("There is no node " + wanted + ".");
+            return nodes;
+        }
+    }
+
+    private static void add(int node, FolderDescription folder, Table folders, Table each) {
+        long arriving = folder.getReplicasList().stream()
+                .filter(FolderReplica::getArriving)
+                .count();
+        long bytes = folder.getReplicasList().stream()
+                .mapToLong(FolderReplica::getBytes)
+                .sum();
+        folders.row(
+                node,
+                folder.getPath(),
+                Text.size(folder.getUsableBytes()),
+                Text.size(folder.getTotalBytes()),
+                folder.getReplicasCount() - arriving,
+                Text.size(bytes),
+                arriving,
+                folder.getFailure().isEmpty() ? "ok" : folder.getFailure());
+        for (FolderReplica replica : folder.getReplicasList())
+            each.row(
+                    node,
+                    replica.getTopic() + "-" + replica.getPartition(),
+                    folder.getPath(),
+                    Text.size(replica.getBytes()),
+                    replica.getLag(),
+                    replica.getArriving() ? "arriving" : "there");
+    }
+}

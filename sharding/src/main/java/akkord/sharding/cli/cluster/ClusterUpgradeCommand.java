@@ -1,0 +1,96 @@
+package akkord.sharding.cli.cluster;
+
+import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
+import akkord.protocol.grpc.v1.DescribeFeaturesResponse;
+import akkord.protocol.grpc.v1.FeatureDescription;
+import akkord.protocol.grpc.v1.NodeFeatures;
+import akkord.protocol.grpc.v1.UpgradeFeaturesRequest;
+import akkord.sharding.cli.Checks;
+import akkord.sharding.cli.CommandFailedException;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.output.Table;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.Methods;
+import akkord.sharding.client.ServerRefusedException;
+import io.grpc.Status;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord cluster upgrade}. */
+@Command(
+        name = "upgrade",
+        description = "End a rolling upgrade: use what only the newer version of Akkord knows.",
+        footer = {
+            "",
+            "First start every node with the newer version, one after the other. Until this",
+            "command a node can go back to its former version; afterwards it cannot.",
+            "",
+            "Example:",
+            "  akkord cluster upgrade --dry-run"
+        })
+final class ClusterUpgradeCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--level", paramLabel = "N", description = "The feature level to go to (default: the newest).")
+    private int level;
+
+    @Option(names = "--dry-run", description = "Show what each node knows and what would change; change nothing.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Checks.given(spec, "--level", level, 1);
+        PrintWriter out = Checks.out(spec);
+        try (AkkordClient client = connection.open()) {
+            DescribeFeaturesResponse before = describe(client);
+            int wanted = level == 0 ? before.getNewestLevel() : level;
+            if (dryRun) printNodes(before, out);
+            client.call(
+                    Methods.UPGRADE_FEATURES,
+                    UpgradeFeaturesRequest.newBuilder()
+                            .setLevel(wanted)
+                            .setValidateOnly(dryRun)
+                            .build());
+            if (wanted == before.getLevel()) out.println("The cluster is at feature level " + wanted + " already.");
+            else printChange(before, wanted, out);
+        }
+        return 0;
+    }
+
+    private static DescribeFeaturesResponse describe(AkkordClient client) throws InterruptedException {
+        try {
+            return client.call(Methods.DESCRIBE_FEATURES, DescribeFeaturesRequest.getDefaultInstance());
+        } catch (ServerRefusedException refused) {
+            if (refused.code() != Status.Code.UNIMPLEMENTED) throw refused;
+            throw new CommandFailedException("The node at " + client.server()
+                    + " knows no feature levels: start every node with the newer version of Akkord first.");
+        }
+    }
+
+    private static void printNodes(DescribeFeaturesResponse features, PrintWriter out) {
+        Table table = new Table("NODE", "STATUS", "USES LEVEL", "KNOWS LEVEL");
+        for (NodeFeatures node : features.getNodesList())
+            table.row(node.getId(), node.getStatus(), features.getLevel(), node.getNewestLevel());
+        table.print(out);
+        out.println();
+    }
+
+    private void printChange(DescribeFeaturesResponse before, int wanted, PrintWriter out) {
+        out.println("The cluster " + (dryRun ? "can go" : "went") + " from feature level " + before.getLevel() + " to "
+                + wanted + ", which brings:");
+        for (FeatureDescription feature : before.getFeaturesList())
+            if (feature.getLevel() > before.getLevel() && feature.getLevel() <= wanted)
+                out.println("  " + feature.getDescription());
+    }
+}

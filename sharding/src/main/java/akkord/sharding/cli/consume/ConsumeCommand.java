@@ -1,0 +1,221 @@
+package akkord.sharding.cli.consume;
+
+import akkord.protocol.grpc.v1.Delivery;
+import akkord.protocol.grpc.v1.JoinConsumers;
+import akkord.protocol.grpc.v1.PartitionDescription;
+import akkord.sharding.cli.Checks;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Escapes;
+import akkord.sharding.cli.Interrupt;
+import akkord.sharding.cli.StartingPoint;
+import akkord.sharding.cli.output.Progress;
+import akkord.sharding.cli.output.Terminal;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.Servers;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord consume}. */
+@Command(
+        name = "consume",
+        description = {
+            "Print records: by default the value of each and a newline, byte for byte.",
+            "Ends at the end that the topic has when the command begins, unless --follow is given.",
+            "Partitions are read side by side; the order within each is kept.",
+            "With --group it reads what its group gives it, commits what it has printed, and goes on until interrupted.",
+            "With --queue, too, the group is a share group: records go one by one to whoever is free, and it accepts "
+                    + "what it has printed."
+        },
+        footer = {
+            "",
+            "A format is text with \\n \\t \\r \\0 \\e \\\\ \\xHH and",
+            "  %%v  value                     %%t  timestamp in milliseconds",
+            "  %%k  key                       %%T  timestamp as date and time",
+            "  %%o  offset                    %%h  headers: name=value,...",
+            "  %%p  partition                 %%d  deliveries so far (--queue)",
+            "  %%%%  a percent sign",
+            "",
+            "Examples:",
+            "  akkord consume greetings --from-beginning",
+            "  akkord consume orders --partition 2 --offset -10 --format '%%o %%k %%v\\n'",
+            "  akkord consume orders --time 15m --follow",
+            "  akkord consume orders --group billing",
+            "  akkord consume jobs --group workers --queue --format '%%o (%%d) %%v\\n'"
+        })
+public final class ConsumeCommand implements Callable<Integer> {
+
+    static final int ANSWER_BYTES = 1 << 20;
+
+    /** What it may have of a queue and not have printed yet. */
+    private static final int QUEUE_RECORDS = 500;
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
+    private String topic = "";
+
+    @ArgGroup(exclusive = true)
+    private @Nullable From from;
+
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            split = ",",
+            description = "Only these partitions (default: all); may be repeated.")
+    private final List<Integer> partitions = new ArrayList<>();
+
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            description = "Read as a member of this group, from where it is; --from-beginning, --time or --follow say "
+                    + "where to begin in partitions it has not read yet (default: the beginning; --follow: the end).")
+    private @Nullable String group;
+
+    @Option(names = "--queue", description = "With --group: take records from its queue, beside others that take them.")
+    private boolean queue;
+
+    @Option(names = "--max", paramLabel = "N", description = "End after N records.")
+    private long max = Long.MAX_VALUE;
+
+    @Option(names = "--follow", description = "Go on with what comes, until interrupted.")
+    private boolean follow;
+
+    @Option(names = "--format", paramLabel = "TEXT", description = "How to print a record (default: '%%v\\n').")
+    private String format = RecordFormat.DEFAULT;
+
+    @Option(
+            names = "--json",
+            description =
+                    "Print an object a line: topic, partition, offset, timestamp, deliveries, key, value, headers. What "
+                            + "is no text stands as {\"base64\": ...}.")
+    private boolean json;
+
+    @Option(
+            names = "--null-marker",
+            paramLabel = "TEXT",
+            description = "Printed for an absent key or value (default: nothing).")
+    private String nullMarker = "";
+
+    @Option(
+            names = "--uncommitted",
+            description =
+                    "Also print what was written in transactions that are open or were aborted (of a queue, the group "
+                            + "says that: share.isolation.level).")
+    private boolean uncommitted;
+
+    @Option(names = "--quiet", description = "No progress on standard error.")
+    private boolean quiet;
+
+    /** At most one of these; without any, the beginning, or with --follow the end. */
+    private static final class From {
+        @Option(names = "--from-beginning", description = "Begin with the oldest record (default without --follow).")
+        private boolean beginning;
+
+        @Option(
+                names = "--offset",
+                paramLabel = "N",
+                description = "Begin at this offset; below zero: that many records before the end.")
+        private @Nullable Long offset;
+
+        @Option(
+                names = "--time",
+                paramLabel = "TIME",
+                description = "Begin with the first record at or after: milliseconds since 1970, "
+                        + "2026-01-01T00:00:00Z, or how long ago (90s, 15m, 2h, 7d).")
+        private @Nullable String time;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Checks.given(spec, "--max", max, 1);
+        if (group != null && !partitions.isEmpty())
+            throw Checks.misuse(spec, "--partition does not go with --group: the group says who reads what.");
+        if (group != null && from != null && from.offset != null)
+            throw Checks.misuse(spec, "--offset does not go with --group: see akkord group reset.");
+        if (queue && uncommitted)
+            throw Checks.misuse(
+                    spec, "--uncommitted does not go with --queue: the group has a setting, share.isolation.level.");
+        if (group == null && queue) throw Checks.misuse(spec, "--queue goes with --group: whose queue is it?");
+        RecordFormat recordFormat;
+        StartingPoint start;
+        try {
+            recordFormat = json ? RecordFormat.json(topic) : RecordFormat.parse(format, Escapes.bytes(nullMarker));
+            start = start();
+        } catch (IllegalArgumentException wrong) {
+            throw Checks.misuse(spec, String.valueOf(wrong.getMessage()));
+        }
+        boolean shown = !quiet && Terminal.isStandardError() && !Terminal.isStandardOutput();
+        Progress progress = new Progress(Checks.err(spec), shown);
+        RecordPrinter printer = new RecordPrinter(System.out, Checks.err(spec), recordFormat, max, progress, follow);
+        TopicReader reader = new TopicReader(topic, partitions, start, follow, uncommitted, printer);
+        String member = group;
+        Servers servers = connection.servers();
+        Servers.Conversation conversation =
+                member == null ? reader::read : client -> readAs(member, client, reader, start, printer);
+        try (Interrupt interrupt = Interrupt.calls(() -> {
+            servers.end();
+            reader.close();
+        })) {
+            if (follow || member != null) servers.follow(conversation, quiet ? null : Checks.err(spec));
+            else readOnce(conversation);
+        } finally {
+            progress.end();
+        }
+        if (shown && member == null) Checks.err(spec).println("Read " + progress.soFar());
+        return printer.unreadable() ? 1 : 0;
+    }
+
+    private void readOnce(Servers.Conversation conversation) throws InterruptedException {
+        try (AkkordClient client = connection.open()) {
+            conversation.with(client);
+        }
+    }
+
+    private @Nullable String readAs(
+            String member, AkkordClient client, TopicReader reader, StartingPoint start, RecordPrinter printer)
+            throws InterruptedException {
+        if (queue && printer.isFull()) {
+            PrintWriter err = Checks.err(spec);
+            err.println("akkord: it is not known whether the last records are accepted: others may be given them.");
+            err.flush();
+            return null;
+        }
+        JoinConsumers join = JoinConsumers.newBuilder()
+                .setGroup(member)
+                .addTopics(topic)
+                .setStart(start.of(PartitionDescription.getDefaultInstance()))
+                .setMaxBytes(ANSWER_BYTES)
+                .setDelivery(queue ? Delivery.DELIVERY_QUEUE : Delivery.DELIVERY_AT_LEAST_ONCE)
+                .setUncommitted(uncommitted)
+                .setMaxRecords((int) Math.min(max, QUEUE_RECORDS))
+                .build();
+        return reader.readAs(
+                client,
+                join,
+                stream -> queue
+                        ? new QueueReader(stream, printer, Checks.err(spec), !quiet)
+                        : new GroupReader(topic, stream, printer, Checks.err(spec), !quiet));
+    }
+
+    private StartingPoint start() {
+        From given = from;
+        if (given == null) return follow ? StartingPoint.LATEST : StartingPoint.EARLIEST;
+        if (given.offset != null) return StartingPoint.offset(given.offset);
+        if (given.time != null) return StartingPoint.time(StartingPoint.millis(given.time, System.currentTimeMillis()));
+        return StartingPoint.EARLIEST;
+    }
+}

@@ -1,0 +1,49 @@
+package akkord.sharding.cli.consume;
+
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.Header;
+import akkord.sharding.cli.output.MessageJson;
+import com.google.protobuf.ByteString;
+import java.util.Base64;
+
+/**
+ * A record as an object on one line. Keys, values and those of headers are texts; null where they are absent, and
+ * {@code {"base64":"..."}} where the bytes are no UTF-8.
+ */
+final class RecordJson {
+
+    private RecordJson() {}
+
+    static String of(String topic, int partition, FetchedRecord record, int deliveries) {
+        StringBuilder json = new StringBuilder("{\"topic\":");
+        MessageJson.quote(topic, json);
+        json.append(",\"partition\":").append(partition);
+        json.append(",\"offset\":").append(record.getOffset());
+        json.append(",\"timestamp\":").append(record.getTimestampMs());
+        json.append(",\"deliveries\":").append(deliveries);
+        json.append(",\"key\":");
+        append(record.hasKey(), record.getKey(), json);
+        json.append(",\"value\":");
+        append(record.hasValue(), record.getValue(), json);
+        json.append(",\"headers\":[");
+        String separator = "";
+        for (Header header : record.getHeadersList()) {
+            json.append(separator).append("{\"name\":");
+            MessageJson.quote(header.getName(), json);
+            json.append(",\"value\":");
+            append(header.hasValue(), header.getValue(), json);
+            json.append('}');
+            separator = ",";
+        }
+        return json.append("]}\n").toString();
+    }
+
+    private static void append(boolean isPresent, ByteString bytes, StringBuilder json) {
+        if (!isPresent) json.append("null");
+        else if (bytes.isValidUtf8()) MessageJson.quote(bytes.toStringUtf8(), json);
+        else
+            json.append("{\"base64\":\"")
+                    .append(Base64.getEncoder().encodeToString(bytes.toByteArray()))
+                    .append("\"}");
+    }
+}

@@ -1,0 +1,52 @@
+package akkord.sharding.cli.consume;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Offsets by partition, kept as ranges: what a member of a group has printed, and is not yet on record as read. */
+final class Unconfirmed {
+
+    /** By partition and first offset, the offset after the last. */
+    private final Map<Integer, TreeMap<Long, Long>> ranges = new HashMap<>();
+
+    void add(int partition, long offset) {
+        TreeMap<Long, Long> known = ranges.computeIfAbsent(partition, number -> new TreeMap<>());
+        Map.Entry<Long, Long> before = known.floorEntry(offset);
+        if (before == null || before.getValue() < offset) known.put(offset, offset + 1);
+        else if (before.getValue() == offset) known.put(before.getKey(), offset + 1);
+    }
+
+    boolean contains(int partition, long offset) {
+        TreeMap<Long, Long> known = ranges.get(partition);
+        Map.Entry<Long, Long> before = known == null ? null : known.floorEntry(offset);
+        return before != null && offset < before.getValue();
+    }
+
+    /** The offset after the last of this partition; 0 when there is none. */
+    long end(int partition) {
+        TreeMap<Long, Long> known = ranges.get(partition);
+        return known == null || known.isEmpty() ? 0 : known.lastEntry().getValue();
+    }
+
+    /** From {@code first} to before {@code end} all is on record. */
+    void confirm(int partition, long first, long end) {
+        TreeMap<Long, Long> known = ranges.get(partition);
+        if (known == null) return;
+        Map.Entry<Long, Long> before = known.lowerEntry(first);
+        if (before != null && before.getValue() > first) {
+            known.put(before.getKey(), first);
+            known.put(first, before.getValue());
+        }
+        for (Map.Entry<Long, Long> each = known.ceilingEntry(first);
+                each != null && each.getKey() < end;
+                each = known.ceilingEntry(first)) {
+            known.remove(each.getKey());
+            if (each.getValue() > end) known.put(end, each.getValue());
+        }
+    }
+
+    void clear() {
+        ranges.clear();
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * {@code akkord consume}: reads partitions, or as a member of a group or a queue, and prints the records. Knows no
+ * other command.
+ */
+@NullMarked
+package akkord.sharding.cli.consume;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,150 @@
+package akkord.sharding.cli.group;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeGroupResponse;
+import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.GroupMember;
+import akkord.protocol.grpc.v1.GroupOffset;
+import akkord.protocol.grpc.v1.MemberPartition;
+import akkord.protocol.grpc.v1.PartitionDescription;
+import akkord.sharding.cli.Checks;
+import akkord.sharding.cli.CommandFailedException;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.PartitionEnds;
+import akkord.sharding.cli.output.MessageJson;
+import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.output.Table;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.Methods;
+import akkord.sharding.client.ServerRefusedException;
+import java.io.PrintWriter;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord group describe}. */
+@Command(
+        name = "describe",
+        description = {
+            "Show a group's members, who of them reads which partition, and how far it has come there.",
+            "Where a partition ends, and so how far the group lags behind, is asked of the node that leads it."
+        },
+        footer = {"", "Example:", "  akkord group describe billing"})
+final class GroupDescribeCommand implements Callable<Integer> {
+
+    /** The types of groups whose generations are called epochs. */
+    private static final Set<String> EPOCHS = Set.of("consumer", "share", "streams");
+
+    private static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "GROUP", description = "The group's name.")
+    private String name = "";
+
+    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
+    private OutputFormat output = OutputFormat.TEXT;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        DescribeGroupRequest request =
+                DescribeGroupRequest.newBuilder().setName(name).build();
+        try (AkkordClient client = connection.open()) {
+            DescribeGroupResponse group = client.call(Methods.DESCRIBE_GROUP, request);
+            PrintWriter out = Checks.out(spec);
+            if (output == OutputFormat.JSON) out.println(MessageJson.of(group));
+            else print(group, ends(client, group), out);
+        }
+        return 0;
+    }
+
+    /** By topic and partition; not of those whose leader does not say. */
+    private Map<TopicPartition, Long> ends(AkkordClient client, DescribeGroupResponse group)
+            throws InterruptedException {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        Set<String> elsewhere = new TreeSet<>();
+        for (GroupOffset offset : group.getOffsetsList()) {
+            if (offset.hasEndOffset())
+                ends.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getEndOffset());
+            else elsewhere.add(offset.getTopic());
+        }
+        for (TopicPartition partition : readers(group).keySet())
+            if (!ends.containsKey(partition)) elsewhere.add(partition.topic());
+        for (String topic : elsewhere) {
+            try {
+                DescribeTopicRequest request =
+                        DescribeTopicRequest.newBuilder().setName(topic).build();
+                List<PartitionDescription> known =
+                        client.call(Methods.DESCRIBE_TOPIC, request).getTopic().getPartitionsList();
+                for (PartitionDescription partition : new PartitionEnds(topic, client::at).of(client, known))
+                    ends.put(new TopicPartition(topic, partition.getPartition()), partition.getHighWatermark());
+            } catch (ServerRefusedException | CommandFailedException unknown) {
+                Checks.err(spec).println("The end of topic " + topic + " is not known: " + unknown.getMessage());
+            }
+        }
+        return ends;
+    }
+
+    private static void print(DescribeGroupResponse group, Map<TopicPartition, Long> ends, PrintWriter out) {
+        String counted = EPOCHS.contains(group.getGroup().getType()) ? ", epoch " : ", generation ";
+        out.println(
+                "group " + group.getGroup().getName() + ", " + group.getGroup().getState() + counted
+                        + group.getGeneration() + (group.getProtocol().isEmpty() ? "" : ", " + group.getProtocol()));
+        if (group.getMembersCount() > 0) {
+            Table members = new Table("MEMBER", "INSTANCE", "CLIENT", "HOST");
+            for (GroupMember member : group.getMembersList())
+                members.row(member.getId(), member.getInstanceId(), member.getClientId(), member.getHost());
+            members.print(out);
+        }
+        Map<TopicPartition, String> readers = readers(group);
+        Map<TopicPartition, GroupOffset> offsets = new TreeMap<>(ORDER);
+        readers.keySet().forEach(partition -> offsets.put(partition, GroupOffset.getDefaultInstance()));
+        for (GroupOffset offset : group.getOffsetsList())
+            offsets.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset);
+        if (offsets.isEmpty()) return;
+        out.println();
+        Table table = new Table("TOPIC", "PARTITION", "OFFSET", "END", "LAG", "READ BY");
+        offsets.forEach((partition, offset) -> {
+            Long end = ends.get(partition);
+            boolean isCommitted = !offset.getTopic().isEmpty();
+            table.row(
+                    partition.topic(),
+                    partition.partition(),
+                    isCommitted ? offset.getOffset() : "none",
+                    end == null ? "?" : end,
+                    end == null || !isCommitted ? "?" : Math.max(0, end - offset.getOffset() - offset.getDone()),
+                    readers.getOrDefault(partition, "nobody"));
+        });
+        table.print(out);
+    }
+
+    /** Of a share group, several for each. */
+    private static Map<TopicPartition, String> readers(DescribeGroupResponse group) {
+        Map<TopicPartition, String> readers = new HashMap<>();
+        for (GroupMember member : group.getMembersList())
+            for (MemberPartition read : member.getPartitionsList())
+                readers.merge(
+                        new TopicPartition(read.getTopic(), read.getPartition()),
+                        member.getId(),
+                        (first, next) -> first + ", " + next);
+        return readers;
+    }
+}

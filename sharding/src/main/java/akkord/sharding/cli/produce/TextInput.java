@@ -1,0 +1,146 @@
+package akkord.sharding.cli.produce;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/**
+ * Files begin with a mark when some programs save them: a byte-order mark, which tells UTF-8 or UTF-16. It is no part of the
+ * first line, and UTF-16 is made UTF-8, so that lines can be told apart. Without a mark every byte stays as it is.
+ */
+final class TextInput {
+
+    private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+    private static final byte[] LITTLE_ENDIAN_MARK = {(byte) 0xFF, (byte) 0xFE};
+    private static final byte[] BIG_ENDIAN_MARK = {(byte) 0xFE, (byte) 0xFF};
+
+    private TextInput() {}
+
+    /** @param remark told what was recognised, as the rest of a sentence that begins with the input's name */
+    static InputStream of(InputStream in, Consumer<String> remark) throws IOException {
+        byte[] start = new byte[UTF_8_MARK.length];
+        int length = 0;
+        // no further than the bytes may be a mark: who types a line waits for its answer
+        while (length < start.length && mayBecomeAMark(start, length)) {
+            int read = in.read(start, length, 1);
+            if (read < 0) break;
+            length += read;
+        }
+        byte[] begun = Arrays.copyOf(start, length);
+        if (Arrays.equals(begun, UTF_8_MARK)) {
+            remark.accept("begins with a byte-order mark, which is left out");
+            return in;
+        }
+        if (startsWith(begun, LITTLE_ENDIAN_MARK)) return utf8(begun, in, StandardCharsets.UTF_16LE, remark);
+        if (startsWith(begun, BIG_ENDIAN_MARK)) return utf8(begun, in, StandardCharsets.UTF_16BE, remark);
+        return length == 0 ? in : new Joined(new ByteArrayInputStream(begun), in);
+    }
+
+    private static boolean mayBecomeAMark(byte[] bytes, int length) {
+        byte[] begun = Arrays.copyOf(bytes, length);
+        return length == 0
+                || startsWith(UTF_8_MARK, begun)
+                || length == 1 && (startsWith(LITTLE_ENDIAN_MARK, begun) || startsWith(BIG_ENDIAN_MARK, begun));
+    }
+
+    private static boolean startsWith(byte[] bytes, byte[] start) {
+        return bytes.length >= start.length && Arrays.equals(bytes, 0, start.length, start, 0, start.length);
+    }
+
+    private static InputStream utf8(byte[] begun, InputStream in, Charset charset, Consumer<String> remark) {
+        remark.accept("is UTF-16 text, which is written as UTF-8");
+        InputStream behindMark = new ByteArrayInputStream(begun, 2, begun.length - 2);
+        return new Recoded(new Joined(behindMark, in), charset);
+    }
+
+    /** One after the other; tells what is available of both, which {@link java.io.SequenceInputStream} does not. */
+    private static final class Joined extends InputStream {
+        private final InputStream first;
+        private final InputStream second;
+
+        Joined(InputStream first, InputStream second) {
+            this.first = first;
+            this.second = second;
+        }
+
+        @Override
+        public int read() throws IOException {
+            int next = first.read();
+            return next >= 0 ? next : second.read();
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            int read = first.read(into, offset, length);
+            return read >= 0 ? read : second.read(into, offset, length);
+        }
+
+        @Override
+        public int available() throws IOException {
+            return first.available() + second.available();
+        }
+
+        @Override
+        public void close() throws IOException {
+            second.close();
+        }
+    }
+
+    /** UTF-16 as UTF-8. */
+    private static final class Recoded extends InputStream {
+        private static final int CHARS = 64 << 10;
+
+        private final InputStream in;
+        private final Reader reader;
+        private final char[] chars = new char[CHARS];
+        private ByteArrayInputStream ready = new ByteArrayInputStream(new byte[0]);
+
+        Recoded(InputStream in, Charset charset) {
+            this.in = in;
+            // refuses what is no text, instead of putting question marks in its place
+            this.reader = new InputStreamReader(in, charset.newDecoder());
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            if (ready.available() == 0) {
+                int read = readChars();
+                if (read < 0) return -1;
+                ready = new ByteArrayInputStream(new String(chars, 0, read).getBytes(StandardCharsets.UTF_8));
+            }
+            return ready.read(into, offset, length);
+        }
+
+        private int readChars() throws IOException {
+            try {
+                return reader.read(chars);
+            } catch (CharacterCodingException broken) {
+                throw new IOException(
+                        "It begins as UTF-16 text, but is not: --binary takes its bytes as they are.", broken);
+            }
+        }
+
+        @Override
+        public int available() throws IOException {
+            return ready.available() + in.available();
+        }
+
+        @Override
+        public void close() throws IOException {
+            reader.close();
+        }
+    }
+}

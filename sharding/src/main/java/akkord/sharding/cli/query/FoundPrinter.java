@@ -1,0 +1,120 @@
+package akkord.sharding.cli.query;
+
+import akkord.protocol.grpc.v1.FoundRecord;
+import akkord.protocol.grpc.v1.QueryProgress;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.sharding.cli.consume.RecordFormat;
+import akkord.sharding.cli.output.Text;
+import akkord.sharding.client.AnswerStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Prints what a query finds, at once, and a line in between that tells how far it is. */
+final class FoundPrinter {
+
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final long SHOW_EVERY_NANOS = 200_000_000;
+    private static final String CLEAR_LINE = "\r\033[K";
+
+    private final PrintStream console;
+    private final OutputStream out;
+    private final PrintWriter err;
+    private final Function<String, RecordFormat> formats;
+    private final boolean shown;
+    private final Map<String, RecordFormat> byTopic = new HashMap<>();
+    private final Map<String, Long> left = new HashMap<>();
+    private long records;
+    private long bytesRead;
+    private long bytesSkipped;
+    private boolean isWhole = true;
+    private boolean dirty;
+    private long shownNanos = System.nanoTime();
+
+    /** @param formats by topic @param shown whether somebody looks at the progress */
+    FoundPrinter(PrintStream console, PrintWriter err, Function<String, RecordFormat> formats, boolean shown) {
+        this.console = console;
+        this.out = new BufferedOutputStream(console, BUFFER_BYTES);
+        this.err = err;
+        this.formats = formats;
+        this.shown = shown;
+    }
+
+    /** Until the query ends, or nobody reads any more. @return whether all of it could be looked through */
+    boolean printAll(AnswerStream<QueryRequest, QueryResponse> answers) throws InterruptedException {
+        for (QueryResponse answer = answers.next(); answer != null; answer = answers.next()) {
+            if (answer.getRecordsCount() > 0) print(answer);
+            if (console.checkError()) return isWhole;
+            for (QueryProgress progress : answer.getProgressList()) take(progress);
+            if (shown) show();
+        }
+        if (shown) {
+            end();
+            err.println("Found " + Text.count(records, "record") + "; " + soFar());
+            err.flush();
+        }
+        return isWhole;
+    }
+
+    private void print(QueryResponse answer) {
+        end();
+        try {
+            for (FoundRecord found : answer.getRecordsList())
+                byTopic.computeIfAbsent(found.getTopic(), formats)
+                        .print(found.getPartition(), found.getRecord(), 1, out);
+            out.flush();
+        } catch (IOException unexpected) {
+            throw new UncheckedIOException(unexpected);
+        }
+        records += answer.getRecordsCount();
+    }
+
+    private void take(QueryProgress progress) {
+        String partition = progress.getTopic() + "-" + progress.getPartition();
+        left.put(partition, progress.getEnd() ? 0 : progress.getBytesLeft());
+        bytesRead += progress.getBytesRead();
+        bytesSkipped += progress.getBytesSkipped();
+        if (progress.hasError())
+            tell(partition + " was not looked through to its end: "
+                    + progress.getError().getMessage());
+        if (progress.getUnreadableBatches() > 0)
+            tell(partition + " has " + Text.count(progress.getUnreadableBatches(), "batch", "batches")
+                    + " that cannot be read, so that nobody knows what is in there.");
+    }
+
+    private void tell(String what) {
+        end();
+        isWhole = false;
+        err.println("akkord: partition " + what);
+        err.flush();
+    }
+
+    private void show() {
+        long now = System.nanoTime();
+        if (now - shownNanos < SHOW_EVERY_NANOS) return;
+        shownNanos = now;
+        err.print(CLEAR_LINE + soFar() + ", "
+                + Text.size(left.values().stream().mapToLong(Long::longValue).sum()) + " to go");
+        err.flush();
+        dirty = true;
+    }
+
+    private String soFar() {
+        return Text.size(bytesRead) + " read, " + Text.size(bytesSkipped) + " passed over by indexes";
+    }
+
+    /** Takes the line away, so that what is printed next stands alone. */
+    void end() {
+        if (!dirty) return;
+        err.print(CLEAR_LINE);
+        err.flush();
+        dirty = false;
+    }
+}
