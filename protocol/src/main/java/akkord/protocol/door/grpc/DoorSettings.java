@@ -1,5 +1,7 @@
 package akkord.protocol.door.grpc;
 
+import akkord.protocol.door.grpc.fetch.FetchSettings;
+import akkord.protocol.door.grpc.produce.ProduceSettings;
 import com.typesafe.config.Config;
 import java.time.Duration;
 

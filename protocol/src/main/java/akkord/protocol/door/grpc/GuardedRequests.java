@@ -17,6 +17,7 @@ import akkord.protocol.door.grpc.access.Logins;
 import akkord.protocol.door.grpc.access.PortAccess;
 import akkord.protocol.door.grpc.rights.MethodRights;
 import akkord.protocol.door.grpc.rights.MethodRow;
+import akkord.protocol.door.grpc.service.GrpcStatuses;
 import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;

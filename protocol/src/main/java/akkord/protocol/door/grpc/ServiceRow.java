@@ -8,6 +8,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.japi.Function;
 import akkord.protocol.door.grpc.access.CallerServices;
 import akkord.protocol.door.grpc.access.GuardedServices;
+import akkord.protocol.door.grpc.service.GrpcStatuses;
 import java.util.concurrent.CompletionStage;
 
 /** One row of the table in {@link GrpcServices}. */

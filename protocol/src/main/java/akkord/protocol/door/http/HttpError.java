@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.door.grpc.GrpcStatuses;
+import akkord.protocol.door.grpc.service.GrpcStatuses;
 import akkord.protocol.grpc.v1.Failure;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;

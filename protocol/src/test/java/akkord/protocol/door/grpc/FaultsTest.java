@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.scaladsl.model.http2.PeerClosedStreamException;
+import akkord.protocol.door.grpc.service.GrpcStatuses;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;

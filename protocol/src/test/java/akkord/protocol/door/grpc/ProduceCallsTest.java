@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.RecordPosition;
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -182,5 +183,23 @@ class ProduceCallsTest extends DoorCalls {
         assertThat(response.getError().getMessage()).isEqualTo("no space left");
         for (RecordPosition position : response.getPositionsList())
             assertThat(position.getOffset() == -1).isEqualTo(position.getPartition() == 1);
+    }
+
+    @Test
+    void topicsWrittenInStepUseAllTheirPartitions() {
+        create("left", 2);
+        create("right", 2);
+        List<Integer> left = new ArrayList<>();
+        List<Integer> right = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            left.add(partitionOf(one("left", "x")));
+            right.add(partitionOf(one("right", "x")));
+        }
+        assertThat(left).containsSubsequence(0, 1).containsSubsequence(1, 0);
+        assertThat(right).containsSubsequence(0, 1).containsSubsequence(1, 0);
+    }
+
+    private static int partitionOf(ProduceRequest request) {
+        return produce(request).getPositions(0).getPartition();
     }
 }

@@ -1,7 +1,7 @@
 package akkord.protocol.door.grpc.backup;
 
 import akkord.protocol.controller.ControllerAccess;
-import akkord.protocol.door.grpc.transaction.PartitionLeaders;
+import akkord.protocol.door.grpc.service.LocalLeaders;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
@@ -16,7 +16,7 @@ public record BackupContext(
         MetadataCache metadata,
         ControllerAccess controller,
         LocalPartitions partitions,
-        PartitionLeaders leaders,
+        LocalLeaders leaders,
         GroupAccess groups,
         ShareOffsets shares,
         TransactionAccess transactions,

@@ -1,6 +1,6 @@
 package akkord.protocol.door.grpc.query;
 
-import akkord.protocol.door.grpc.transaction.PartitionLeaders;
+import akkord.protocol.door.grpc.service.LocalLeaders;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.metadata.NodeImage;
@@ -15,7 +15,7 @@ import java.util.function.Function;
  * @param readers where logs are read
  */
 public record QueryContext(
-        PartitionLeaders leaders,
+        LocalLeaders leaders,
         Function<NodeImage, Query> peers,
         Function<Throwable, Failure> failure,
         Executor readers,

@@ -6,6 +6,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.grpc.access.PeerPorts;
+import akkord.protocol.door.grpc.service.LocalLeaders;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.ForceAbortResponse;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
@@ -46,10 +47,10 @@ public final class OpenTransactions {
             EnumSet.of(TransactionPhase.ONGOING, TransactionPhase.PREPARE_COMMIT, TransactionPhase.PREPARE_ABORT);
 
     private final PeerPorts peers;
-    private final PartitionLeaders leaders;
+    private final LocalLeaders leaders;
     private final TransactionAccess coordinators;
 
-    public OpenTransactions(PeerPorts peers, PartitionLeaders leaders, TransactionAccess coordinators) {
+    public OpenTransactions(PeerPorts peers, LocalLeaders leaders, TransactionAccess coordinators) {
         this.peers = peers;
         this.leaders = leaders;
         this.coordinators = coordinators;

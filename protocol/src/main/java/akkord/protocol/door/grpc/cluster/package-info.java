@@ -1,0 +1,8 @@
+/**
+ * The gRPC service {@code Cluster}: nodes, events and folders. Knows the metadata, the controller and the replicas of
+ * this node.
+ */
+@NullMarked
+package akkord.protocol.door.grpc.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,13 @@
+package akkord.protocol.door.grpc.fetch;
+
+import java.time.Duration;
+
+/** The bounds of fetches, from the block {@code akkord.grpc}, where each is explained. */
+public record FetchSettings(
+        int bytesDefault,
+        int bytesMax,
+        long inFlightBytesMax,
+        int bytesLeast,
+        int streamsReadingMax,
+        Duration waitMax,
+        int batchDecompressedBytesMax) {}

@@ -1,0 +1,97 @@
+package akkord.protocol.door.grpc.produce;
+
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.door.grpc.service.GrpcStatuses;
+import akkord.protocol.grpc.v1.BatchesAppended;
+import akkord.protocol.grpc.v1.BatchesPart;
+import akkord.protocol.grpc.v1.Peers;
+import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.AppendResult.Appended;
+import akkord.protocol.partition.AppendResult.NotAppended;
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Writes what other nodes pass on. What it may hold at a time it has for itself: two nodes that wait for each other's clients
+ * would wait for ever.
+ */
+public final class PeersService implements Peers {
+
+    private final ProduceCall produce;
+    private final InFlightBytes inFlight;
+
+    /** Requests of one node that may wait for a partition. */
+    private final int waitingMax;
+
+    public PeersService(ProduceCall produce, ProduceSettings settings) {
+        this.produce = produce;
+        this.inFlight = new InFlightBytes(settings.inFlightBytesMax(), settings.waitingMax());
+        this.waitingMax = settings.waitingMax();
+    }
+
+    @Override
+    public Source<BatchesAppended, NotUsed> append(Source<BatchesPart, NotUsed> in) {
+        return in.statefulMapConcat(() -> new Parts()::take)
+                .mapAsync(1, this::begin)
+                .mapAsyncUnordered(PeerLink.PARTITIONS_MAX * waitingMax, begun -> begun.answer);
+    }
+
+    /** On its way to its partition, in the order of the stream. */
+    private record Begun(CompletionStage<BatchesAppended> answer) {}
+
+    private CompletionStage<Begun> begin(Passed passed) {
+        int bytes = passed.batches.size();
+        return inFlight.take(bytes).handle((turn, refused) -> {
+            if (refused != null)
+                return new Begun(CompletableFuture.completedFuture(
+                        answer(passed, new NotAppended(GrpcStatuses.refusal(refused)))));
+            return new Begun(append(passed).handle((result, failure) -> {
+                inFlight.giveBack(bytes);
+                return answer(passed, failure == null ? result : new NotAppended(GrpcStatuses.refusal(failure)));
+            }));
+        });
+    }
+
+    private CompletionStage<AppendResult> append(Passed passed) {
+        try {
+            return produce.append(passed.head, ByteBuffer.wrap(passed.batches.toByteArray()));
+        } catch (RuntimeException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
+    }
+
+    private static BatchesAppended answer(Passed passed, AppendResult result) {
+        BatchesAppended.Builder answer =
+                BatchesAppended.newBuilder().setNumber(passed.head.getNumber()).setBaseOffset(-1);
+        if (result instanceof Appended appended)
+            answer.setBaseOffset(appended.baseOffset()).setAppendTimeMs(appended.logAppendTimeMillis());
+        else if (result instanceof NotAppended not) {
+            Refusal why = not.why();
+            answer.setError(GrpcStatuses.failure(why));
+        }
+        return answer.build();
+    }
+
+    /** A whole request. */
+    private record Passed(BatchesPart head, ByteString batches) {}
+
+    /** The parts of the request that is coming in. */
+    private static final class Parts {
+        private BatchesPart head = BatchesPart.getDefaultInstance();
+        private ByteString batches = ByteString.EMPTY;
+
+        List<Passed> take(BatchesPart part) {
+            if (batches.isEmpty()) head = part.toBuilder().clearBatches().build();
+            batches = batches.concat(part.getBatches());
+            if (batches.size() < head.getSize()) return List.of();
+            Passed whole = new Passed(head, batches);
+            batches = ByteString.EMPTY;
+            return List.of(whole);
+        }
+    }
+}
