@@ -1,6 +1,6 @@
 package akkord.sharding;
 
-import akkord.sharding.cli.Sentences;
+import akkord.sharding.cli.FailureMessages;
 import akkord.sharding.cli.output.StandardOutput;
 import java.util.List;
 import picocli.CommandLine;
@@ -47,6 +47,6 @@ public final class Main {
     private static CommandLine commandLine(List<Class<?>> subcommands) {
         CommandLine akkord = new CommandLine(new AkkordCommand());
         subcommands.forEach(akkord::addSubcommand);
-        return Sentences.install(akkord.setCaseInsensitiveEnumValuesAllowed(true));
+        return FailureMessages.install(akkord.setCaseInsensitiveEnumValuesAllowed(true));
     }
 }

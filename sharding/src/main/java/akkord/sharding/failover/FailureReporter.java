@@ -58,13 +58,13 @@ public final class FailureReporter {
         STOPPING
     }
 
-    private record FromAkka(ClusterDomainEvent event) implements Command {}
+    private record MembershipEvent(ClusterDomainEvent event) implements Command {}
 
-    private record FromPeer(int nodeId, Address address, Verdict verdict) implements Command {}
+    private record PeerVerdict(int nodeId, Address address, Verdict verdict) implements Command {}
 
-    private record Told(Report report, @Nullable Throwable failure) implements Command {}
+    private record ReportOutcome(Report report, @Nullable Throwable failure) implements Command {}
 
-    private record Registered(
+    private record RegistrationOutcome(
             @Nullable StatusReply<String> reply, @Nullable Throwable failure) implements Command {}
 
     private enum Tick implements Command {
@@ -74,7 +74,7 @@ public final class FailureReporter {
     }
 
     /**
-     * What the failureReporter knows and whom it tells.
+     * What the reporter knows and whom it tells.
      *
      * @param self this node's process, as it has registered
      * @param suspected told each node that is suspected, at once
@@ -101,7 +101,7 @@ public final class FailureReporter {
     private final FailoverSettings settings;
     private final Cluster cluster;
     private final Suspicions suspicions = new Suspicions();
-    private final Contact contact;
+    private final MajorityContact contact;
     private final Map<Address, ActorRef<PeerWatch.Command>> watches = new HashMap<>();
     /** Registered, and no members when last looked. */
     private Set<Integer> absent = Set.of();
@@ -121,7 +121,7 @@ public final class FailureReporter {
         this.around = around;
         this.settings = settings;
         this.cluster = Cluster.get(context.getSystem());
-        this.contact = new Contact(votes(cluster.selfMember()));
+        this.contact = new MajorityContact(votes(cluster.selfMember()));
     }
 
     public static Behavior<Command> create(Surroundings around, FailoverSettings settings) {
@@ -131,14 +131,14 @@ public final class FailureReporter {
     }
 
     private Behavior<Command> begin() {
-        ActorRef<ClusterDomainEvent> akka = context.messageAdapter(ClusterDomainEvent.class, FromAkka::new);
+        ActorRef<ClusterDomainEvent> akka = context.messageAdapter(ClusterDomainEvent.class, MembershipEvent::new);
         cluster.subscriptions().tell(Subscribe.create(akka, ClusterDomainEvent.class));
         timers.startTimerWithFixedDelay(Tick.LOOK_FOR_ABSENT, settings.grace());
         return Behaviors.receive(Command.class)
-                .onMessage(FromAkka.class, news -> onAkka(news.event()))
-                .onMessage(FromPeer.class, this::onPeer)
-                .onMessage(Told.class, this::onTold)
-                .onMessage(Registered.class, this::onRegistered)
+                .onMessage(MembershipEvent.class, news -> onMembershipEvent(news.event()))
+                .onMessage(PeerVerdict.class, this::onPeerVerdict)
+                .onMessage(ReportOutcome.class, this::onReportOutcome)
+                .onMessage(RegistrationOutcome.class, this::onRegistrationOutcome)
                 .onMessageEquals(News.CONTROLLER_FOUND, this::reportAll)
                 .onMessageEquals(Tick.REPORT_AGAIN, this::reportAll)
                 .onMessageEquals(News.IMAGE_CHANGED, this::onImage)
@@ -152,7 +152,7 @@ public final class FailureReporter {
      * That Akka calls a node unreachable says nothing new: its own watch says so sooner, and a node that was frozen
      * itself believes it of all the others when it wakes.
      */
-    private Behavior<Command> onAkka(ClusterDomainEvent event) {
+    private Behavior<Command> onMembershipEvent(ClusterDomainEvent event) {
         if (!takesPart()) return Behaviors.same();
         if (event instanceof MemberUp up) return onUp(up.member());
         if (event instanceof MemberExited exited) return akkaSays(exited.member(), NodeStatus.LEAVING);
@@ -160,7 +160,7 @@ public final class FailureReporter {
         if (event instanceof MemberRemoved removed) {
             ActorRef<PeerWatch.Command> watch = watches.remove(removed.member().address());
             if (watch != null) context.stop(watch);
-            NodeRole.nodeId(removed.member()).ifPresent(node -> told(contact.removed(node)));
+            NodeRole.nodeId(removed.member()).ifPresent(node -> announceCutOff(contact.removed(node)));
             return akkaSays(removed.member(), NodeStatus.DOWN);
         }
         return Behaviors.same();
@@ -177,12 +177,12 @@ public final class FailureReporter {
         if (node == around.nodeId()) return Behaviors.same();
         suspicions.begunAnew(node);
         silentSinceNanos.remove(node);
-        if (votes(member)) told(contact.added(node));
+        if (votes(member)) announceCutOff(contact.added(node));
         Address address = member.address();
         watches.computeIfAbsent(
                 address,
-                any -> context.spawnAnonymous(PeerWatch.create(
-                        address, settings, verdict -> context.getSelf().tell(new FromPeer(node, address, verdict)))));
+                any -> context.spawnAnonymous(PeerWatch.create(address, settings, verdict -> context.getSelf()
+                        .tell(new PeerVerdict(node, address, verdict)))));
         return Behaviors.same();
     }
 
@@ -192,12 +192,12 @@ public final class FailureReporter {
         return Behaviors.same();
     }
 
-    private Behavior<Command> onPeer(FromPeer news) {
+    private Behavior<Command> onPeerVerdict(PeerVerdict news) {
         // of a watch that has been stopped
         if (!watches.containsKey(news.address())) return Behaviors.same();
-        heard(news);
-        tellStory(news);
-        told(contact.heard(news.nodeId(), news.verdict()));
+        noteSilence(news);
+        announceVerdict(news);
+        announceCutOff(contact.heard(news.nodeId(), news.verdict()));
         Optional<Report> report = suspicions.evidence(news.nodeId(), news.verdict());
         if (news.verdict() == Verdict.GONE) around.gone().accept(news.nodeId());
         if (news.verdict() != Verdict.FINE) around.suspected().accept(news.nodeId());
@@ -209,7 +209,7 @@ public final class FailureReporter {
         return member.hasRole(NodeSettings.CONTROLLER_ROLE);
     }
 
-    private void told(Optional<Boolean> cutOff) {
+    private void announceCutOff(Optional<Boolean> cutOff) {
         cutOff.ifPresent(now -> {
             around.cutOff().accept(now);
             String what = now
@@ -220,7 +220,7 @@ public final class FailureReporter {
         });
     }
 
-    private void heard(FromPeer news) {
+    private void noteSilence(PeerVerdict news) {
         switch (news.verdict()) {
             case FINE -> silentSinceNanos.remove(news.nodeId());
             case GONE -> silentSinceNanos.putIfAbsent(news.nodeId(), System.nanoTime());
@@ -230,7 +230,7 @@ public final class FailureReporter {
         }
     }
 
-    private void tellStory(FromPeer news) {
+    private void announceVerdict(PeerVerdict news) {
         if (!takesPart() || suspicions.isLeaving(news.nodeId())) return;
         String node = Integer.toString(news.nodeId());
         String what =
@@ -261,19 +261,19 @@ public final class FailureReporter {
     }
 
     private Behavior<Command> reportAll() {
-        if (isKnownByHalf()) registerAgain();
+        if (isRegisteredIncompletely()) registerAgain();
         suspicions.standing().forEach(this::report);
         return Behaviors.same();
     }
 
     private void report(Report report) {
         NodeImage node = around.cache().image().nodes().get(report.nodeId());
-        if (node == null || !takesPart() || isWorse(node.status(), report.status())) return;
+        if (node == null || !takesPart() || isKnownAlready(node.status(), report.status())) return;
         tell(report, node.incarnation());
     }
 
     /** Whether the controller knows as much already. */
-    private static boolean isWorse(NodeStatus known, NodeStatus reported) {
+    private static boolean isKnownAlready(NodeStatus known, NodeStatus reported) {
         return known == reported
                 || known == NodeStatus.DOWN
                 || known == NodeStatus.LEAVING && reported != NodeStatus.DOWN;
@@ -284,7 +284,7 @@ public final class FailureReporter {
                 around.controller()
                         .<StatusReply<Done>>ask(replyTo -> new ReportNodeStatus(
                                 report.nodeId(), incarnation, report.status(), silentMillis(report), replyTo)),
-                (reply, failure) -> new Told(report, failure));
+                (reply, failure) -> new ReportOutcome(report, failure));
     }
 
     /** Counted when the controller is there to hear it: it may be the one that is gone. */
@@ -295,14 +295,14 @@ public final class FailureReporter {
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since));
     }
 
-    private Behavior<Command> onTold(Told told) {
-        if (told.failure() == null || stopping) return Behaviors.same();
+    private Behavior<Command> onReportOutcome(ReportOutcome outcome) {
+        if (outcome.failure() == null || stopping) return Behaviors.same();
         context.getLog()
                 .debug(
                         "the controller did not hear {}: {}",
-                        told.report(),
-                        told.failure().toString());
-        boolean ofItself = told.report().nodeId() == around.nodeId();
+                        outcome.report(),
+                        outcome.failure().toString());
+        boolean ofItself = outcome.report().nodeId() == around.nodeId();
         timers.startSingleTimer(ofItself ? Tick.RETURN : Tick.REPORT_AGAIN, settings.reportRetry());
         return Behaviors.same();
     }
@@ -314,7 +314,7 @@ public final class FailureReporter {
     }
 
     private Behavior<Command> onReturn() {
-        if (isTakenForAnother() || isKnownByHalf()) registerAgain();
+        if (isTakenForAnother() || isRegisteredIncompletely()) registerAgain();
         else if (isMissed())
             tell(new Report(around.nodeId(), NodeStatus.UP), around.self().incarnation());
         return Behaviors.same();
@@ -326,11 +326,11 @@ public final class FailureReporter {
         context.pipeToSelf(
                 around.controller()
                         .<StatusReply<String>>ask(replyTo -> new RegisterNode(around.self(), clusterId, replyTo)),
-                Registered::new);
+                RegistrationOutcome::new);
     }
 
-    private Behavior<Command> onRegistered(Registered registered) {
-        StatusReply<String> reply = registered.reply();
+    private Behavior<Command> onRegistrationOutcome(RegistrationOutcome outcome) {
+        StatusReply<String> reply = outcome.reply();
         if (reply != null && reply.isError())
             context.getLog()
                     .error(
@@ -359,7 +359,7 @@ public final class FailureReporter {
     }
 
     /** Whether it has registered with a controller of an older version, which left out what it did not know. */
-    private boolean isKnownByHalf() {
+    private boolean isRegisteredIncompletely() {
         NodeImage shown = around.cache().image().nodes().get(around.nodeId());
         return takesPart()
                 && shown != null

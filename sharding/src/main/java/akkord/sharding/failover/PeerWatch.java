@@ -24,7 +24,7 @@ final class PeerWatch {
     sealed interface Command {}
 
     /** @param failure null when it is connected */
-    private record Tried(@Nullable Throwable failure) implements Command {}
+    private record ConnectOutcome(@Nullable Throwable failure) implements Command {}
 
     private record Closed() implements Command {}
 
@@ -73,35 +73,35 @@ final class PeerWatch {
         return Behaviors.receive(Command.class)
                 .onMessageEquals(Tick.PULSE, this::onPulse)
                 .onMessageEquals(Tick.CONNECT, this::connect)
-                .onMessage(Tried.class, this::onTried)
+                .onMessage(ConnectOutcome.class, this::onConnectOutcome)
                 .onMessage(Closed.class, closed -> onClosed())
-                .onMessage(Answered.class, answered -> told(evidence.answered(nowMillis())))
+                .onMessage(Answered.class, answered -> tellListener(evidence.answered(nowMillis())))
                 .onSignal(PostStop.class, stopped -> onStopped())
                 .build();
     }
 
     private Behavior<Command> onPulse() {
         WellKnown.tell(context.getSystem(), address, Pulse.NAME, new Pulse.Ask(beats));
-        return told(evidence.ticked(nowMillis()));
+        return tellListener(evidence.ticked(nowMillis()));
     }
 
     private Behavior<Command> connect() {
         PeerConnection opening = PeerConnection.open(context.getSystem(), address, settings.connectTimeout());
         connection = opening;
-        context.pipeToSelf(opening.opened(), (opened, failure) -> new Tried(failure));
+        context.pipeToSelf(opening.opened(), (opened, failure) -> new ConnectOutcome(failure));
         return Behaviors.same();
     }
 
-    private Behavior<Command> onTried(Tried tried) {
-        Throwable failure = tried.failure();
+    private Behavior<Command> onConnectOutcome(ConnectOutcome outcome) {
+        Throwable failure = outcome.failure();
         PeerConnection opened = connection;
         if (failure == null && opened != null) {
             context.pipeToSelf(opened.closed(), (done, never) -> new Closed());
-            return told(evidence.connected(nowMillis()));
+            return tellListener(evidence.connected(nowMillis()));
         }
         timers.startSingleTimer(Tick.CONNECT, settings.reconnectInterval());
         boolean refused = failure != null && PeerConnection.isRefusal(failure);
-        return refused ? told(evidence.refused()) : Behaviors.same();
+        return refused ? tellListener(evidence.refused()) : Behaviors.same();
     }
 
     private Behavior<Command> onClosed() {
@@ -115,7 +115,7 @@ final class PeerWatch {
         return Behaviors.same();
     }
 
-    private Behavior<Command> told(Optional<Verdict> changed) {
+    private Behavior<Command> tellListener(Optional<Verdict> changed) {
         changed.ifPresent(listener);
         return Behaviors.same();
     }

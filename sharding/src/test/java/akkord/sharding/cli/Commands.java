@@ -45,7 +45,8 @@ final class Commands {
         System.setIn(new ByteArrayInputStream(input));
         System.setOut(new PrintStream(bytes, false));
         try {
-            int exitCode = Sentences.install(new CommandLine(new Root()).setCaseInsensitiveEnumValuesAllowed(true))
+            int exitCode = FailureMessages.install(
+                            new CommandLine(new Root()).setCaseInsensitiveEnumValuesAllowed(true))
                     .setOut(new PrintWriter(out, true))
                     .setErr(new PrintWriter(err, true))
                     .execute(withServer(node, arguments));

@@ -3,8 +3,8 @@ package akkord.sharding.cli.backup;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.sharding.backup.Backup;
 import akkord.sharding.backup.BackupFolder;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,14 +57,14 @@ public final class BackupCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         BackupFolder files = new BackupFolder(folder);
         if (verify)
-            Checks.out(spec).println("The backup is whole: " + BackupOutput.summary(files.verified(topics)) + ".");
-        else Checks.out(spec).println("Backed up " + BackupOutput.summary(take(files)) + ".");
+            Invocation.out(spec).println("The backup is whole: " + BackupOutput.summary(files.verified(topics)) + ".");
+        else Invocation.out(spec).println("Backed up " + BackupOutput.summary(take(files)) + ".");
         return 0;
     }
 
     private BackupContents take(BackupFolder files) throws IOException, InterruptedException {
         try (AkkordClient node = connection.open();
-                BackupOutput output = new BackupOutput(Checks.err(spec))) {
+                BackupOutput output = new BackupOutput(Invocation.err(spec))) {
             return new Backup(files, output).take(node, connection::open, topics);
         }
     }

@@ -3,9 +3,9 @@ package akkord.sharding.cli.backup;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.sharding.backup.BackupListener;
-import akkord.sharding.cli.output.Progress;
+import akkord.sharding.cli.output.ProgressLine;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Terminal;
-import akkord.sharding.cli.output.Text;
 import java.io.PrintWriter;
 import java.time.Instant;
 
@@ -13,11 +13,11 @@ import java.time.Instant;
 final class BackupOutput implements BackupListener, AutoCloseable {
 
     private final PrintWriter err;
-    private final Progress progress;
+    private final ProgressLine progress;
 
     BackupOutput(PrintWriter err) {
         this.err = err;
-        this.progress = new Progress(err, Terminal.isStandardError());
+        this.progress = new ProgressLine(err, Terminal.isStandardError());
     }
 
     static String summary(BackupContents contents) {
@@ -25,8 +25,8 @@ final class BackupOutput implements BackupListener, AutoCloseable {
                 .flatMap(topic -> topic.getPartitionsList().stream())
                 .mapToLong(BackupPartition::getBytes)
                 .sum();
-        return Text.count(contents.getTopicsCount(), "topic") + " (" + Text.size(bytes) + ") and "
-                + Text.count(contents.getGroupsCount(), "group") + " as of "
+        return Quantities.count(contents.getTopicsCount(), "topic") + " (" + Quantities.size(bytes) + ") and "
+                + Quantities.count(contents.getGroupsCount(), "group") + " as of "
                 + Instant.ofEpochMilli(contents.getTakenMs());
     }
 

@@ -4,8 +4,8 @@ import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.Restore;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,16 +70,16 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Checks.given(spec, "--replication-factor", replicationFactor, 1);
+        Invocation.requireAtLeast(spec, "--replication-factor", replicationFactor, 1);
         BackupFolder files = new BackupFolder(folder);
         BackupContents contents = asAsked(files.verified(topics));
         try (AkkordClient node = connection.open();
-                BackupOutput output = new BackupOutput(Checks.err(spec))) {
+                BackupOutput output = new BackupOutput(Invocation.err(spec))) {
             Restore restore = new Restore(node, files, contents);
             restore.check();
             if (!dryRun) restore.run(output);
         }
-        Checks.out(spec).println((dryRun ? "Would restore " : "Restored ") + BackupOutput.summary(contents) + ".");
+        Invocation.out(spec).println((dryRun ? "Would restore " : "Restored ") + BackupOutput.summary(contents) + ".");
         return 0;
     }
 

@@ -6,8 +6,8 @@ import akkord.protocol.grpc.v1.BalanceNode;
 import akkord.protocol.grpc.v1.BalancePlan;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
-import akkord.sharding.cli.output.Text;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
@@ -31,7 +31,7 @@ final class BalancePrinter {
             out.println("The load is not evened out now: " + plan.getWaitsFor() + ".");
         if (plan.getPinnedPartitions() > 0)
             out.println("Placed by hand, and left there until --unpin: "
-                    + Text.count(plan.getPinnedPartitions(), "partition") + ".");
+                    + Quantities.count(plan.getPinnedPartitions(), "partition") + ".");
         plan.getObstaclesList().forEach(obstacle -> out.println("Blocked: " + obstacle + "."));
     }
 
@@ -44,8 +44,8 @@ final class BalancePrinter {
                     node.getRack().isEmpty() ? "-" : node.getRack(),
                     change(node, BalanceLoad::getLeaders),
                     change(node, BalanceLoad::getReplicas),
-                    change(node, load -> Text.size(load.getBytes())),
-                    change(node, load -> Text.size(load.getBytesPerSecond()) + "/s"));
+                    change(node, load -> Quantities.size(load.getBytes())),
+                    change(node, load -> Quantities.size(load.getBytesPerSecond()) + "/s"));
         table.print(out);
         out.println();
         out.println("The busiest node, in times the average: leaders " + peak(plan, BalanceLoad::getLeaders)
@@ -75,15 +75,15 @@ final class BalancePrinter {
                     move.getTopic() + "-" + move.getPartition(),
                     move.getReplicasList(),
                     move.getTargetList(),
-                    Text.size(move.getBytes()),
+                    Quantities.size(move.getBytes()),
                     move.getUnderWay() ? "under way" : "planned",
                     move.getReason());
         out.println();
         table.print(out);
         if (plan.getMoveCount() > plan.getMovesCount()) out.println("...");
         out.println();
-        out.println((plan.getComplete() ? "" : "More than ") + Text.count(plan.getMoveCount(), "move") + ", "
-                + Text.size(plan.getBytes()) + " to copy, at least " + duration(plan.getDurationMillis()) + ".");
+        out.println((plan.getComplete() ? "" : "More than ") + Quantities.count(plan.getMoveCount(), "move") + ", "
+                + Quantities.size(plan.getBytes()) + " to copy, at least " + duration(plan.getDurationMillis()) + ".");
     }
 
     private static String duration(long millis) {

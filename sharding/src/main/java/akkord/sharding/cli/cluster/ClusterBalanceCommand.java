@@ -6,8 +6,8 @@ import akkord.protocol.grpc.v1.PauseBalanceRequest;
 import akkord.protocol.grpc.v1.ResumeBalanceRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.UnpinTopicRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BalanceMethods;
@@ -66,7 +66,7 @@ final class ClusterBalanceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
-            BalancePrinter.print(ask(client), output, Checks.out(spec));
+            BalancePrinter.print(ask(client), output, Invocation.out(spec));
         }
         return 0;
     }

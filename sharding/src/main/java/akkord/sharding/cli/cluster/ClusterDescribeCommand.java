@@ -3,12 +3,12 @@ package akkord.sharding.cli.cluster;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.NodeDescription;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
-import akkord.sharding.cli.output.Text;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import java.io.PrintWriter;
@@ -41,7 +41,7 @@ final class ClusterDescribeCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             DescribeClusterResponse cluster =
                     client.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance());
-            PrintWriter out = Checks.out(spec);
+            PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(cluster));
             else print(cluster, out);
         }
@@ -54,8 +54,9 @@ final class ClusterDescribeCommand implements Callable<Integer> {
                 cluster.getControllerNode() < 0
                         ? "no controller now"
                         : "controller node " + cluster.getControllerNode());
-        out.println(Text.count(cluster.getTopics(), "topic") + ", " + Text.count(cluster.getPartitions(), "partition")
-                + ", " + cluster.getOfflinePartitions() + " offline");
+        out.println(Quantities.count(cluster.getTopics(), "topic") + ", "
+                + Quantities.count(cluster.getPartitions(), "partition") + ", " + cluster.getOfflinePartitions()
+                + " offline");
         out.println();
         Table table =
                 new Table("NODE", "STATUS", "HOST", "GRPC", "KAFKA", "CLUSTER", "RACK", "LEADS", "REPLICAS", "VERSION");

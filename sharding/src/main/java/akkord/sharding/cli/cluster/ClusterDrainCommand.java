@@ -4,11 +4,11 @@ import akkord.protocol.grpc.v1.BalancePlan;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DrainNodeRequest;
 import akkord.protocol.grpc.v1.UndrainNodeRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.OutputFormat;
-import akkord.sharding.cli.output.Text;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BalanceMethods;
 import akkord.sharding.client.ServerRefusedException;
@@ -75,7 +75,7 @@ final class ClusterDrainCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             BalancePlan plan = ask(client);
             if (!action.dryRun && !action.noWait && !action.cancel) plan = awaitDrained(client, plan);
-            BalancePrinter.print(plan, output, Checks.out(spec));
+            BalancePrinter.print(plan, output, Invocation.out(spec));
         }
         return 0;
     }
@@ -104,7 +104,7 @@ final class ClusterDrainCommand implements Callable<Integer> {
             List<String> lines = new ArrayList<>(plan.getObstaclesList());
             lines.add(
                     0,
-                    "Node " + node + " holds " + Text.count(left, "replica")
+                    "Node " + node + " holds " + Quantities.count(left, "replica")
                             + (plan.getPaused() ? "; the balancer is paused." : "."));
             String progress = String.join("\n  ", lines);
             if (!progress.equals(told)) tell(progress);
@@ -138,7 +138,7 @@ final class ClusterDrainCommand implements Callable<Integer> {
 
     private void tell(String line) {
         if (output == OutputFormat.JSON) return;
-        PrintWriter out = Checks.out(spec);
+        PrintWriter out = Invocation.out(spec);
         out.println(line);
         out.flush();
     }

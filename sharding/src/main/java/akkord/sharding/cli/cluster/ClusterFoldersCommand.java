@@ -6,11 +6,11 @@ import akkord.protocol.grpc.v1.DescribeFoldersResponse;
 import akkord.protocol.grpc.v1.FolderDescription;
 import akkord.protocol.grpc.v1.FolderReplica;
 import akkord.protocol.grpc.v1.NodeDescription;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
-import akkord.sharding.cli.output.Text;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
@@ -54,7 +54,7 @@ final class ClusterFoldersCommand implements Callable<Integer> {
                 described.getFoldersList().forEach(folder -> add(node.getId(), folder, folders, each));
             }
         }
-        PrintWriter out = Checks.out(spec);
+        PrintWriter out = Invocation.out(spec);
         folders.print(out);
         if (!replicas) return 0;
         out.println();
@@ -87,10 +87,10 @@ final class ClusterFoldersCommand implements Callable<Integer> {
         folders.row(
                 node,
                 folder.getPath(),
-                Text.size(folder.getUsableBytes()),
-                Text.size(folder.getTotalBytes()),
+                Quantities.size(folder.getUsableBytes()),
+                Quantities.size(folder.getTotalBytes()),
                 folder.getReplicasCount() - arriving,
-                Text.size(bytes),
+                Quantities.size(bytes),
                 arriving,
                 folder.getFailure().isEmpty() ? "ok" : folder.getFailure());
         for (FolderReplica replica : folder.getReplicasList())
@@ -98,7 +98,7 @@ final class ClusterFoldersCommand implements Callable<Integer> {
                     node,
                     replica.getTopic() + "-" + replica.getPartition(),
                     folder.getPath(),
-                    Text.size(replica.getBytes()),
+                    Quantities.size(replica.getBytes()),
                     replica.getLag(),
                     replica.getArriving() ? "arriving" : "there");
     }

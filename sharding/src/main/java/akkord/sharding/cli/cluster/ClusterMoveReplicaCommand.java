@@ -3,9 +3,9 @@ package akkord.sharding.cli.cluster;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.MoveReplicaRequest;
 import akkord.protocol.grpc.v1.NodeDescription;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
@@ -64,7 +64,7 @@ final class ClusterMoveReplicaCommand implements Callable<Integer> {
                             .setPartition(partition)
                             .setFolder(folder)
                             .build());
-            Checks.out(spec)
+            Invocation.out(spec)
                     .println(topic + "-" + partition + " of node " + node + " is on its way to " + folder + ".");
         }
         return 0;

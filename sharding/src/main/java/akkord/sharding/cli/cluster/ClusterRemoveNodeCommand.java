@@ -1,8 +1,8 @@
 package akkord.sharding.cli.cluster;
 
 import akkord.protocol.grpc.v1.RemoveNodeRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import java.util.concurrent.Callable;
@@ -43,7 +43,7 @@ final class ClusterRemoveNodeCommand implements Callable<Integer> {
             client.call(
                     Methods.REMOVE_NODE,
                     RemoveNodeRequest.newBuilder().setId(node).build());
-            Checks.out(spec).println("Removed node " + node + ".");
+            Invocation.out(spec).println("Removed node " + node + ".");
         }
         return 0;
     }

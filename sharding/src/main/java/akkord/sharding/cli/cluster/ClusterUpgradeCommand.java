@@ -5,9 +5,9 @@ import akkord.protocol.grpc.v1.DescribeFeaturesResponse;
 import akkord.protocol.grpc.v1.FeatureDescription;
 import akkord.protocol.grpc.v1.NodeFeatures;
 import akkord.protocol.grpc.v1.UpgradeFeaturesRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
@@ -50,8 +50,8 @@ final class ClusterUpgradeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Checks.given(spec, "--level", level, 1);
-        PrintWriter out = Checks.out(spec);
+        Invocation.requireAtLeast(spec, "--level", level, 1);
+        PrintWriter out = Invocation.out(spec);
         try (AkkordClient client = connection.open()) {
             DescribeFeaturesResponse before = describe(client);
             int wanted = level == 0 ? before.getNewestLevel() : level;

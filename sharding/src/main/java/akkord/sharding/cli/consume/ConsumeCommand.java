@@ -3,12 +3,12 @@ package akkord.sharding.cli.consume;
 import akkord.protocol.grpc.v1.Delivery;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.PartitionDescription;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Escapes;
-import akkord.sharding.cli.Interrupt;
+import akkord.sharding.cli.InterruptHook;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.StartingPoint;
-import akkord.sharding.cli.output.Progress;
+import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.cli.output.Terminal;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Servers;
@@ -141,41 +141,42 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Checks.given(spec, "--max", max, 1);
+        Invocation.requireAtLeast(spec, "--max", max, 1);
         if (group != null && !partitions.isEmpty())
-            throw Checks.misuse(spec, "--partition does not go with --group: the group says who reads what.");
+            throw Invocation.misuse(spec, "--partition does not go with --group: the group says who reads what.");
         if (group != null && from != null && from.offset != null)
-            throw Checks.misuse(spec, "--offset does not go with --group: see akkord group reset.");
+            throw Invocation.misuse(spec, "--offset does not go with --group: see akkord group reset.");
         if (queue && uncommitted)
-            throw Checks.misuse(
+            throw Invocation.misuse(
                     spec, "--uncommitted does not go with --queue: the group has a setting, share.isolation.level.");
-        if (group == null && queue) throw Checks.misuse(spec, "--queue goes with --group: whose queue is it?");
+        if (group == null && queue) throw Invocation.misuse(spec, "--queue goes with --group: whose queue is it?");
         RecordFormat recordFormat;
         StartingPoint start;
         try {
             recordFormat = json ? RecordFormat.json(topic) : RecordFormat.parse(format, Escapes.bytes(nullMarker));
             start = start();
         } catch (IllegalArgumentException wrong) {
-            throw Checks.misuse(spec, String.valueOf(wrong.getMessage()));
+            throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
         }
         boolean shown = !quiet && Terminal.isStandardError() && !Terminal.isStandardOutput();
-        Progress progress = new Progress(Checks.err(spec), shown);
-        RecordPrinter printer = new RecordPrinter(System.out, Checks.err(spec), recordFormat, max, progress, follow);
+        ProgressLine progress = new ProgressLine(Invocation.err(spec), shown);
+        RecordPrinter printer =
+                new RecordPrinter(System.out, Invocation.err(spec), recordFormat, max, progress, follow);
         TopicReader reader = new TopicReader(topic, partitions, start, follow, uncommitted, printer);
         String member = group;
         Servers servers = connection.servers();
         Servers.Conversation conversation =
                 member == null ? reader::read : client -> readAs(member, client, reader, start, printer);
-        try (Interrupt interrupt = Interrupt.calls(() -> {
+        try (InterruptHook interrupt = InterruptHook.calls(() -> {
             servers.end();
             reader.close();
         })) {
-            if (follow || member != null) servers.follow(conversation, quiet ? null : Checks.err(spec));
+            if (follow || member != null) servers.follow(conversation, quiet ? null : Invocation.err(spec));
             else readOnce(conversation);
         } finally {
             progress.end();
         }
-        if (shown && member == null) Checks.err(spec).println("Read " + progress.soFar());
+        if (shown && member == null) Invocation.err(spec).println("Read " + progress.soFar());
         return printer.unreadable() ? 1 : 0;
     }
 
@@ -189,7 +190,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             String member, AkkordClient client, TopicReader reader, StartingPoint start, RecordPrinter printer)
             throws InterruptedException {
         if (queue && printer.isFull()) {
-            PrintWriter err = Checks.err(spec);
+            PrintWriter err = Invocation.err(spec);
             err.println("akkord: it is not known whether the last records are accepted: others may be given them.");
             err.flush();
             return null;
@@ -207,8 +208,8 @@ public final class ConsumeCommand implements Callable<Integer> {
                 client,
                 join,
                 stream -> queue
-                        ? new QueueReader(stream, printer, Checks.err(spec), !quiet)
-                        : new GroupReader(topic, stream, printer, Checks.err(spec), !quiet));
+                        ? new QueueReader(stream, printer, Invocation.err(spec), !quiet)
+                        : new GroupReader(topic, stream, printer, Invocation.err(spec), !quiet));
     }
 
     private StartingPoint start() {

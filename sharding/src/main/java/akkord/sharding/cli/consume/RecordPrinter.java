@@ -6,7 +6,7 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
-import akkord.sharding.cli.output.Progress;
+import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.client.AnswerStream;
 import io.grpc.Status;
 import java.io.BufferedOutputStream;
@@ -33,17 +33,22 @@ final class RecordPrinter {
     private final PrintWriter err;
     private final OutputStream out;
     private final RecordFormat format;
-    private final Progress progress;
+    private final ProgressLine progress;
     private final boolean follow;
     private final long max;
     private final Map<Integer, String> unreadable = new TreeMap<>();
     private final Map<Integer, Long> printed = new TreeMap<>();
     private final Map<Integer, Long> next = new TreeMap<>();
-    private final Unconfirmed unconfirmed = new Unconfirmed();
+    private final UnconfirmedOffsets unconfirmed = new UnconfirmedOffsets();
 
     /** @param follow let nothing wait in a buffer once there is no more to print */
     RecordPrinter(
-            PrintStream console, PrintWriter err, RecordFormat format, long max, Progress progress, boolean follow) {
+            PrintStream console,
+            PrintWriter err,
+            RecordFormat format,
+            long max,
+            ProgressLine progress,
+            boolean follow) {
         this.console = console;
         this.err = err;
         this.out = new BufferedOutputStream(console, BUFFER_BYTES);
@@ -60,8 +65,8 @@ final class RecordPrinter {
      * @return null when nothing more is to be printed; else why a follower must begin another stream
      */
     @Nullable
-    Interruption printAll(AnswerStream<FetchRequest, FetchResponse> answers) throws InterruptedException {
-        Interruption interruption = null;
+    RestartReason printAll(AnswerStream<FetchRequest, FetchResponse> answers) throws InterruptedException {
+        RestartReason interruption = null;
         long end = 0;
         try {
             while (interruption == null || answers.awaitNext(end - System.nanoTime())) {
@@ -75,7 +80,7 @@ final class RecordPrinter {
                 end = System.nanoTime() + OTHERS_NANOS;
             }
             if (!follow) return null;
-            return interruption == null ? Interruption.ENDED : interruption;
+            return interruption == null ? RestartReason.ENDED : interruption;
         } catch (IOException unexpected) {
             throw new UncheckedIOException(unexpected);
         } finally {
@@ -85,11 +90,11 @@ final class RecordPrinter {
     }
 
     /** What cannot be mended is told at once: a follower may go on for days. */
-    private @Nullable Interruption interruption(FetchResponse answer) {
-        Interruption interruption = null;
+    private @Nullable RestartReason interruption(FetchResponse answer) {
+        RestartReason interruption = null;
         for (PartitionRecords part : answer.getPartitionsList()) {
             if (!part.hasError()) continue;
-            Interruption mended = Interruption.of(part, next.containsKey(part.getPartition()));
+            RestartReason mended = RestartReason.of(part, next.containsKey(part.getPartition()));
             if (mended == null) tell(part.getPartition(), part.getError().getMessage());
             else if (interruption == null || mended.code() == Status.Code.OUT_OF_RANGE) interruption = mended;
         }
@@ -120,7 +125,7 @@ final class RecordPrinter {
     }
 
     /** What was printed and is not on record in the group: given again, it is only committed. */
-    Unconfirmed unconfirmed() {
+    UnconfirmedOffsets unconfirmed() {
         return unconfirmed;
     }
 

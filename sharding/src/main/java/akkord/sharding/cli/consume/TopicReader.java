@@ -80,14 +80,14 @@ final class TopicReader {
             if (!begun || refused.code() != Status.Code.NOT_FOUND || isGoneForGood()) throw refused;
             return "";
         }
-        Interruption interruption;
+        RestartReason interruption;
         try (AnswerStream<FetchRequest, FetchResponse> answers = client.fetchStream(request)) {
             opened(answers);
             interruption = printer.printAll(answers);
         } catch (ServerRefusedException refused) {
             boolean isKnown = !printer.positions().isEmpty();
-            if (!follow || !Interruption.canBeMended(refused.code(), isKnown)) throw refused;
-            interruption = new Interruption(refused.code(), String.valueOf(refused.getMessage()));
+            if (!follow || !RestartReason.canBeMended(refused.code(), isKnown)) throw refused;
+            interruption = new RestartReason(refused.code(), String.valueOf(refused.getMessage()));
         }
         if (interruption == null || isClosed()) return null;
         isOutOfRange = interruption.code() == Status.Code.OUT_OF_RANGE;

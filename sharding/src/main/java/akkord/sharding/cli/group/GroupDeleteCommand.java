@@ -1,8 +1,8 @@
 package akkord.sharding.cli.group;
 
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
                 client.call(
                         Methods.DELETE_GROUP,
                         DeleteGroupRequest.newBuilder().setName(name).build());
-                Checks.out(spec).println("Deleted group " + name + ".");
+                Invocation.out(spec).println("Deleted group " + name + ".");
             }
         }
         return 0;

@@ -8,9 +8,9 @@ import akkord.protocol.grpc.v1.GroupMember;
 import akkord.protocol.grpc.v1.GroupOffset;
 import akkord.protocol.grpc.v1.MemberPartition;
 import akkord.protocol.grpc.v1.PartitionDescription;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.PartitionEnds;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
@@ -69,7 +69,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
                 DescribeGroupRequest.newBuilder().setName(name).build();
         try (AkkordClient client = connection.open()) {
             DescribeGroupResponse group = client.call(Methods.DESCRIBE_GROUP, request);
-            PrintWriter out = Checks.out(spec);
+            PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(group));
             else print(group, ends(client, group), out);
         }
@@ -97,7 +97,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
                 for (PartitionDescription partition : new PartitionEnds(topic, client::at).of(client, known))
                     ends.put(new TopicPartition(topic, partition.getPartition()), partition.getHighWatermark());
             } catch (ServerRefusedException | CommandFailedException unknown) {
-                Checks.err(spec).println("The end of topic " + topic + " is not known: " + unknown.getMessage());
+                Invocation.err(spec).println("The end of topic " + topic + " is not known: " + unknown.getMessage());
             }
         }
         return ends;

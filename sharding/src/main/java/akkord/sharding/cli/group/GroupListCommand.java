@@ -2,8 +2,8 @@ package akkord.sharding.cli.group;
 
 import akkord.protocol.grpc.v1.GroupSummary;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
@@ -40,9 +40,9 @@ final class GroupListCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             List<GroupSummary> groups = client.call(Methods.LIST_GROUPS, ListGroupsRequest.getDefaultInstance())
                     .getGroupsList();
-            PrintWriter out = Checks.out(spec);
+            PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(groups));
-            else if (groups.isEmpty()) Checks.err(spec).println("There are no groups.");
+            else if (groups.isEmpty()) Invocation.err(spec).println("There are no groups.");
             else table(groups).print(out);
         }
         return 0;

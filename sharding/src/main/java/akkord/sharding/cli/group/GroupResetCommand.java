@@ -10,9 +10,9 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.Start;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.PartitionEnds;
 import akkord.sharding.cli.StartingPoint;
 import akkord.sharding.cli.output.Table;
@@ -100,7 +100,7 @@ final class GroupResetCommand implements Callable<Integer> {
                 table.row(topic, partition.getPartition(), from == null ? "none" : from, offset);
             }
             if (!dryRun) client.call(Methods.SET_GROUP_OFFSETS, request.build());
-            table.print(Checks.out(spec));
+            table.print(Invocation.out(spec));
         }
         return 0;
     }
@@ -160,7 +160,7 @@ final class GroupResetCommand implements Callable<Integer> {
         try {
             return StartingPoint.millis(time, System.currentTimeMillis());
         } catch (IllegalArgumentException wrong) {
-            throw Checks.misuse(spec, String.valueOf(wrong.getMessage()));
+            throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
         }
     }
 
@@ -170,6 +170,6 @@ final class GroupResetCommand implements Callable<Integer> {
         if (to.equals("earliest")) return earliest;
         if (to.equals("latest")) return latest;
         if (to.matches("\\d{1,18}")) return Long.parseLong(to);
-        throw Checks.misuse(spec, "--to is earliest, latest or an offset, not '" + to + "'.");
+        throw Invocation.misuse(spec, "--to is earliest, latest or an offset, not '" + to + "'.");
     }
 }

@@ -1,9 +1,9 @@
 package akkord.sharding.cli.group;
 
 import akkord.protocol.grpc.v1.ClusterEvent;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.EventLines;
+import akkord.sharding.cli.EventPrinter;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.OutputFormat;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +52,10 @@ final class GroupWatchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Checks.given(spec, "--last", last, 0);
-        Checks.given(spec, "--max", max, 1);
-        new EventLines(output, this::isWanted, ClusterEvent::getMessage).print(connection, last, max, Checks.out(spec));
+        Invocation.requireAtLeast(spec, "--last", last, 0);
+        Invocation.requireAtLeast(spec, "--max", max, 1);
+        new EventPrinter(output, this::isWanted, ClusterEvent::getMessage)
+                .print(connection, last, max, Invocation.out(spec));
         return 0;
     }
 

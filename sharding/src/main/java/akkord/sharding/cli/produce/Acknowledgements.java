@@ -5,7 +5,7 @@ import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.RecordPosition;
-import akkord.sharding.cli.output.Text;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.ProduceStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -110,7 +110,7 @@ final class Acknowledgements implements ProduceStream.Listener {
     synchronized String counts() {
         if (byPartition.isEmpty()) return "";
         return byPartition.entrySet().stream()
-                .map(entry -> entry.getKey() + ": " + Text.grouped(entry.getValue()))
+                .map(entry -> entry.getKey() + ": " + Quantities.grouped(entry.getValue()))
                 .collect(Collectors.joining(", ", "; partition ", ""));
     }
 }

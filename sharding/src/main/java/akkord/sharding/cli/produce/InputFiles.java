@@ -1,7 +1,7 @@
 package akkord.sharding.cli.produce;
 
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.output.Text;
+import akkord.sharding.cli.output.Quantities;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class InputFiles {
     }
 
     /**
-     * Unbuffered, because {@link Lines} reads big pieces and asks what is available.
+     * Unbuffered, because {@link LineReader} reads big pieces and asks what is available.
      *
      * @param firstRecord the number that its first line has among those of all files, from 1
      */
@@ -60,7 +60,7 @@ final class InputFiles {
     synchronized String line(long record) {
         Map.Entry<Long, String> file = begun.floorEntry(record);
         if (file == null) return "Line " + record;
-        String line = Text.grouped(record - file.getKey() + 1);
+        String line = Quantities.grouped(record - file.getKey() + 1);
         return file.getValue().equals(STANDARD_INPUT) ? "Line " + line : file.getValue() + ", line " + line;
     }
 

@@ -6,14 +6,14 @@ import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Escapes;
+import akkord.sharding.cli.FailureMessages;
 import akkord.sharding.cli.HeaderConverter;
-import akkord.sharding.cli.Interrupt;
-import akkord.sharding.cli.Sentences;
-import akkord.sharding.cli.output.Progress;
+import akkord.sharding.cli.InterruptHook;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.cli.output.Terminal;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
@@ -155,20 +155,20 @@ public final class ProduceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Checks.given(spec, "--batch-bytes", batchBytes, 1);
+        Invocation.requireAtLeast(spec, "--batch-bytes", batchBytes, 1);
         RecordParser parser = parser();
         InputFiles inputs = new InputFiles(files);
         if (transactionalId != null) transactional = true;
-        if (transactional && acks != Acks.ACKS_ALL) throw Checks.misuse(spec, "A transaction needs --acks all.");
+        if (transactional && acks != Acks.ACKS_ALL) throw Invocation.misuse(spec, "A transaction needs --acks all.");
         try (OutputStream report = reportAcked == null ? null : open(reportAcked);
                 AkkordClient client = connection.open()) {
             Acknowledgements acknowledgements = new Acknowledgements(report);
-            Progress progress = new Progress(Checks.err(spec), !quiet && Terminal.isStandardError());
+            ProgressLine progress = new ProgressLine(Invocation.err(spec), !quiet && Terminal.isStandardError());
             if (transactional) {
                 produceTogether(client, inputs, parser, progress, acknowledgements);
             } else {
                 ProduceRun run = run(client.produceStream(acknowledgements), inputs, progress, acknowledgements);
-                try (Interrupt interrupt = Interrupt.runs(() -> interrupted(run, progress, acknowledgements))) {
+                try (InterruptHook interrupt = InterruptHook.runs(() -> interrupted(run, progress, acknowledgements))) {
                     produce(client, run, inputs, parser);
                 } finally {
                     progress.end();
@@ -180,7 +180,7 @@ public final class ProduceCommand implements Callable<Integer> {
     }
 
     private ProduceRun run(
-            RequestStream stream, InputFiles inputs, Progress progress, Acknowledgements acknowledgements) {
+            RequestStream stream, InputFiles inputs, ProgressLine progress, Acknowledgements acknowledgements) {
         return new ProduceRun(stream, acknowledgements, template(), batchBytes, progress, inputs::line);
     }
 
@@ -188,13 +188,13 @@ public final class ProduceCommand implements Callable<Integer> {
             AkkordClient client,
             InputFiles inputs,
             RecordParser parser,
-            Progress progress,
+            ProgressLine progress,
             Acknowledgements acknowledgements)
             throws InterruptedException {
         String id = transactionalId == null ? "akkord-produce-" + UUID.randomUUID() : transactionalId;
         try (TransactionalStream transaction =
                 TransactionalStream.begin(connection.servers(), id, transactionTimeout, acknowledgements)) {
-            try (Interrupt interrupt = Interrupt.runs(() -> interrupted(transaction, progress))) {
+            try (InterruptHook interrupt = InterruptHook.runs(() -> interrupted(transaction, progress))) {
                 produce(client, run(transaction, inputs, progress, acknowledgements), inputs, parser);
                 transaction.commit();
             } catch (ServerRefusedException | CommandFailedException failed) {
@@ -234,8 +234,11 @@ public final class ProduceCommand implements Callable<Integer> {
             try (InputStream in = inputs.open(name, number)) {
                 if (in.available() == 0) run.flush();
                 Consumer<String> remarks = remark -> remark(InputFiles.nameForPeople(name) + " " + remark);
-                Lines lines = new Lines(
-                        binary ? in : TextInput.of(in, remarks), CHUNK_BYTES, run::flush, binary ? null : remarks);
+                LineReader lines = new LineReader(
+                        binary ? in : ByteOrderMarks.strip(in, remarks),
+                        CHUNK_BYTES,
+                        run::flush,
+                        binary ? null : remarks);
                 for (ByteString line = lines.next(); line != null; line = lines.next(), number++) {
                     NewRecord record = parser.parse(line);
                     if (!run.add(record)) return;
@@ -243,15 +246,15 @@ public final class ProduceCommand implements Callable<Integer> {
             } catch (UnfitLineException unfit) {
                 throw run.endedBy(inputs.line(number) + " " + unfit.getMessage());
             } catch (IOException unreadable) {
-                throw run.endedBy(inputs.line(number) + " cannot be read: " + Sentences.sentence(unreadable));
+                throw run.endedBy(inputs.line(number) + " cannot be read: " + FailureMessages.sentence(unreadable));
             }
         }
     }
 
     private void remark(String remark) {
         if (quiet) return;
-        Checks.err(spec).println("akkord: " + remark + " (--binary keeps every byte).");
-        Checks.err(spec).flush();
+        Invocation.err(spec).println("akkord: " + remark + " (--binary keeps every byte).");
+        Invocation.err(spec).flush();
     }
 
     private static OutputStream open(Path file) throws IOException {
@@ -260,7 +263,8 @@ public final class ProduceCommand implements Callable<Integer> {
 
     private RecordParser parser() {
         ByteString separator = escaped(keySeparator);
-        if (separator != null && separator.isEmpty()) throw Checks.misuse(spec, "--key-separator must not be empty.");
+        if (separator != null && separator.isEmpty())
+            throw Invocation.misuse(spec, "--key-separator must not be empty.");
         return new RecordParser(separator, escaped(nullMarker), headers, Long.MAX_VALUE);
     }
 
@@ -269,7 +273,7 @@ public final class ProduceCommand implements Callable<Integer> {
         try {
             return ByteString.copyFrom(Escapes.bytes(text));
         } catch (IllegalArgumentException wrong) {
-            throw Checks.misuse(spec, String.valueOf(wrong.getMessage()));
+            throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
         }
     }
 
@@ -280,29 +284,29 @@ public final class ProduceCommand implements Callable<Integer> {
         return template.build();
     }
 
-    private void interrupted(ProduceRun run, Progress progress, Acknowledgements acknowledgements) {
+    private void interrupted(ProduceRun run, ProgressLine progress, Acknowledgements acknowledgements) {
         try {
             run.finish();
             progress.end();
             summarise(progress, acknowledgements);
         } catch (RuntimeException failed) {
-            Checks.err(spec).println("akkord: " + Sentences.sentence(failed));
+            Invocation.err(spec).println("akkord: " + FailureMessages.sentence(failed));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        Checks.err(spec).flush();
+        Invocation.err(spec).flush();
     }
 
-    private void interrupted(TransactionalStream transaction, Progress progress) {
+    private void interrupted(TransactionalStream transaction, ProgressLine progress) {
         String outcome = transaction.abort();
         progress.end();
-        Checks.err(spec).println("akkord: " + outcome);
-        Checks.err(spec).flush();
+        Invocation.err(spec).println("akkord: " + outcome);
+        Invocation.err(spec).flush();
     }
 
-    private void summarise(Progress progress, Acknowledgements acknowledgements) {
+    private void summarise(ProgressLine progress, Acknowledgements acknowledgements) {
         if (quiet) return;
-        Checks.err(spec).println("Wrote " + progress.soFar() + acknowledgements.counts());
-        Checks.err(spec).flush();
+        Invocation.err(spec).println("Wrote " + progress.soFar() + acknowledgements.counts());
+        Invocation.err(spec).flush();
     }
 }

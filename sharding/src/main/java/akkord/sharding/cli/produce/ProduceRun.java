@@ -4,8 +4,8 @@ import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.output.Progress;
-import akkord.sharding.cli.output.Text;
+import akkord.sharding.cli.output.ProgressLine;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.RequestStream;
 import akkord.sharding.client.ServerRefusedException;
 import java.io.IOException;
@@ -28,7 +28,7 @@ final class ProduceRun {
     private final Acknowledgements acknowledgements;
     private final ProduceRequest template;
     private final int batchBytes;
-    private final Progress progress;
+    private final ProgressLine progress;
     private final LongFunction<String> lineOf;
     private ProduceRequest.Builder batch;
     private int gatheredBytes;
@@ -44,7 +44,7 @@ final class ProduceRun {
             Acknowledgements acknowledgements,
             ProduceRequest template,
             int batchBytes,
-            Progress progress,
+            ProgressLine progress,
             LongFunction<String> lineOf) {
         this.stream = stream;
         this.acknowledgements = acknowledgements;
@@ -104,7 +104,7 @@ final class ProduceRun {
         Failure failure = acknowledgements.failure();
         if (failure != null)
             throw new CommandFailedException(placeOfFirstRefused() + failure.getMessage() + " (" + failure.getReason()
-                    + "). " + acknowledged() + ", " + Text.grouped(acknowledgements.refused()) + " refused.");
+                    + "). " + acknowledged() + ", " + Quantities.grouped(acknowledgements.refused()) + " refused.");
         IOException unreported = acknowledgements.endReport();
         if (unreported != null)
             throw new CommandFailedException(
@@ -136,12 +136,13 @@ final class ProduceRun {
     }
 
     private String acknowledged() {
-        return Text.count(acknowledgements.acknowledged(), "record") + " acknowledged";
+        return Quantities.count(acknowledgements.acknowledged(), "record") + " acknowledged";
     }
 
     private CommandFailedException brokenOff(ServerRefusedException why) {
         finished = true;
-        return new CommandFailedException(why.getMessage() + " " + acknowledged() + "; "
-                + Text.grouped(stream.unansweredRecords()) + " more sent, which may or may not have been written.");
+        return new CommandFailedException(
+                why.getMessage() + " " + acknowledged() + "; " + Quantities.grouped(stream.unansweredRecords())
+                        + " more sent, which may or may not have been written.");
     }
 }

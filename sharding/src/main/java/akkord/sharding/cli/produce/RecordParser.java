@@ -5,7 +5,7 @@ import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
-import akkord.sharding.cli.output.Text;
+import akkord.sharding.cli.output.Quantities;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +44,8 @@ record RecordParser(
         NewRecord record = builder.build();
         long size = RecordBatch.HEADER_BYTES + sizeInBytes(record);
         if (size > batchBytesMax)
-            throw new UnfitLineException("is too large: it makes a batch of " + Text.grouped(size)
-                    + " bytes, the topic takes at most " + Text.grouped(batchBytesMax) + " (max.message.bytes).");
+            throw new UnfitLineException("is too large: it makes a batch of " + Quantities.grouped(size)
+                    + " bytes, the topic takes at most " + Quantities.grouped(batchBytesMax) + " (max.message.bytes).");
         return record;
     }
 

@@ -4,11 +4,11 @@ import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Escapes;
 import akkord.sharding.cli.HeaderConverter;
-import akkord.sharding.cli.Interrupt;
+import akkord.sharding.cli.InterruptHook;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.StartingPoint;
 import akkord.sharding.cli.consume.RecordFormat;
 import akkord.sharding.cli.output.Terminal;
@@ -133,21 +133,21 @@ public final class QueryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Checks.given(spec, "--max", max, 1);
+        Invocation.requireAtLeast(spec, "--max", max, 1);
         QueryRequest request;
-        FoundPrinter printer;
+        MatchPrinter printer;
         try {
             request = request(System.currentTimeMillis());
             RecordFormat text = RecordFormat.parse(format, Escapes.bytes(nullMarker));
             boolean shown = !quiet && Terminal.isStandardError();
-            printer = new FoundPrinter(
-                    System.out, Checks.err(spec), topic -> json ? RecordFormat.json(topic) : text, shown);
+            printer = new MatchPrinter(
+                    System.out, Invocation.err(spec), topic -> json ? RecordFormat.json(topic) : text, shown);
         } catch (IllegalArgumentException wrong) {
-            throw Checks.misuse(spec, String.valueOf(wrong.getMessage()));
+            throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
         }
         try (AkkordClient client = connection.open();
                 AnswerStream<QueryRequest, QueryResponse> answers = client.query(request);
-                Interrupt interrupt = Interrupt.calls(answers::close)) {
+                InterruptHook interrupt = InterruptHook.calls(answers::close)) {
             return printer.printAll(answers) ? 0 : 1;
         } finally {
             printer.end();

@@ -1,7 +1,7 @@
 package akkord.sharding.cli.security;
 
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
@@ -36,16 +36,16 @@ final class NodeCall {
     }
 
     void say(Message answer, String sentence) {
-        Checks.out(spec).println(output == OutputFormat.JSON ? MessageJson.of(answer) : sentence);
+        Invocation.out(spec).println(output == OutputFormat.JSON ? MessageJson.of(answer) : sentence);
     }
 
     void list(List<? extends Message> all, Table table, String ifNone) {
-        if (output == OutputFormat.JSON) Checks.out(spec).println(MessageJson.of(all));
-        else if (all.isEmpty()) Checks.err(spec).println(ifNone);
-        else table.print(Checks.out(spec));
+        if (output == OutputFormat.JSON) Invocation.out(spec).println(MessageJson.of(all));
+        else if (all.isEmpty()) Invocation.err(spec).println(ifNone);
+        else table.print(Invocation.out(spec));
     }
 
     ParameterException misuse(String sentence) {
-        return Checks.misuse(spec, sentence);
+        return Invocation.misuse(spec, sentence);
     }
 }

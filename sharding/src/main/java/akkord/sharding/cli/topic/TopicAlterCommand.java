@@ -2,8 +2,8 @@ package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import java.util.ArrayList;
@@ -58,15 +58,15 @@ final class TopicAlterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Checks.given(spec, "--partitions", partitions, 1);
+        Invocation.requireAtLeast(spec, "--partitions", partitions, 1);
         boolean config = !set.isEmpty() || !remove.isEmpty();
         if (!config && partitions == 0)
-            throw Checks.misuse(spec, "Say what to change: --config, --delete-config or --partitions.");
+            throw Invocation.misuse(spec, "Say what to change: --config, --delete-config or --partitions.");
         try (AkkordClient client = connection.open()) {
             if (config) client.call(Methods.ALTER_CONFIG, configChange());
             if (partitions > 0) client.call(Methods.ADD_PARTITIONS, morePartitions());
         }
-        Checks.out(spec).println((dryRun ? "Would alter topic " : "Altered topic ") + name + ".");
+        Invocation.out(spec).println((dryRun ? "Would alter topic " : "Altered topic ") + name + ".");
         return 0;
     }
 

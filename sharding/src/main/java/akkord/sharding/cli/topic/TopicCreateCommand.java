@@ -2,9 +2,9 @@ package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.TopicDescription;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.output.Text;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import java.util.LinkedHashMap;
@@ -54,8 +54,8 @@ final class TopicCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Checks.given(spec, "--partitions", partitions, 1);
-        Checks.given(spec, "--replication-factor", replicationFactor, 1);
+        Invocation.requireAtLeast(spec, "--partitions", partitions, 1);
+        Invocation.requireAtLeast(spec, "--replication-factor", replicationFactor, 1);
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
@@ -66,8 +66,8 @@ final class TopicCreateCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             TopicDescription topic = client.call(Methods.CREATE_TOPIC, request).getTopic();
             int made = dryRun && topic.getPartitionsCount() == 0 ? partitions : topic.getPartitionsCount();
-            String counted = made == 0 ? "" : " with " + Text.count(made, "partition");
-            Checks.out(spec).println((dryRun ? "Would create topic " : "Created topic ") + name + counted + ".");
+            String counted = made == 0 ? "" : " with " + Quantities.count(made, "partition");
+            Invocation.out(spec).println((dryRun ? "Would create topic " : "Created topic ") + name + counted + ".");
         }
         return 0;
     }

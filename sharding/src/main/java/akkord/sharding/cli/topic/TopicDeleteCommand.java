@@ -1,8 +1,8 @@
 package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
                 DeleteTopicRequest request =
                         DeleteTopicRequest.newBuilder().setName(name).build();
                 client.call(Methods.DELETE_TOPIC, request);
-                Checks.out(spec).println("Deleted topic " + name + ".");
+                Invocation.out(spec).println("Deleted topic " + name + ".");
             }
         }
         return 0;

@@ -4,13 +4,13 @@ import akkord.protocol.grpc.v1.ConfigEntry;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.TopicDescription;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.PartitionEnds;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
-import akkord.sharding.cli.output.Text;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import java.io.PrintWriter;
@@ -59,7 +59,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
                     .addAllPartitions(
                             new PartitionEnds(name, client::at).asFarAsKnown(client, known.getPartitionsList()))
                     .build();
-            PrintWriter out = Checks.out(spec);
+            PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(topic));
             else print(topic, out);
         }
@@ -67,8 +67,8 @@ final class TopicDescribeCommand implements Callable<Integer> {
     }
 
     private void print(TopicDescription topic, PrintWriter out) {
-        out.println("topic " + topic.getName() + ", " + Text.count(topic.getPartitionsCount(), "partition") + ", id "
-                + topic.getId());
+        out.println("topic " + topic.getName() + ", " + Quantities.count(topic.getPartitionsCount(), "partition")
+                + ", id " + topic.getId());
         Table partitions =
                 new Table("PARTITION", "LEADER", "EPOCH", "REPLICAS", "IN-SYNC", "START", "END", "SIZE", "STATE");
         for (PartitionDescription p : topic.getPartitionsList())
@@ -80,7 +80,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
                     nodes(p.getInSyncReplicasList()),
                     p.hasLogStartOffset() ? p.getLogStartOffset() : "?",
                     p.hasHighWatermark() ? p.getHighWatermark() : "?",
-                    p.hasSizeBytes() ? Text.size(p.getSizeBytes()) : "?",
+                    p.hasSizeBytes() ? Quantities.size(p.getSizeBytes()) : "?",
                     p.getOfflineReason().isEmpty() ? "online" : "offline: " + p.getOfflineReason());
         partitions.print(out);
         List<ConfigEntry> settings = topic.getConfigList().stream()

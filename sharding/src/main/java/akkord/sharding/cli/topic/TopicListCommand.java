@@ -2,8 +2,8 @@ package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.TopicSummary;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
@@ -45,9 +45,9 @@ final class TopicListCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             List<TopicSummary> topics =
                     client.call(Methods.LIST_TOPICS, request).getTopicsList();
-            PrintWriter out = Checks.out(spec);
+            PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(topics));
-            else if (topics.isEmpty()) Checks.err(spec).println("There are no topics.");
+            else if (topics.isEmpty()) Invocation.err(spec).println("There are no topics.");
             else table(topics).print(out);
         }
         return 0;

@@ -2,8 +2,8 @@ package akkord.sharding.cli.transaction;
 
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.HangingTransaction;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.Methods;
 import java.util.concurrent.Callable;
@@ -53,7 +53,7 @@ final class TransactionAbortCommand implements Callable<Integer> {
         ForceAbortRequest request = request();
         try (AkkordClient client = connection.open()) {
             client.call(Methods.FORCE_ABORT, request);
-            Checks.out(spec)
+            Invocation.out(spec)
                     .println(
                             request.hasHanging()
                                     ? "Aborted the transaction of producer " + producer + "."
@@ -67,7 +67,7 @@ final class TransactionAbortCommand implements Callable<Integer> {
         if (id != null && !isPlaced)
             return ForceAbortRequest.newBuilder().setTransactionalId(id).build();
         if (id != null || topic == null || partition == null || producer == null)
-            throw Checks.misuse(spec, "Say which: a transactional id, or --topic, --partition and --producer.");
+            throw Invocation.misuse(spec, "Say which: a transactional id, or --topic, --partition and --producer.");
         return ForceAbortRequest.newBuilder()
                 .setHanging(HangingTransaction.newBuilder()
                         .setTopic(topic)

@@ -4,8 +4,8 @@ import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionResponse;
 import akkord.protocol.grpc.v1.TransactionPartition;
 import akkord.protocol.grpc.v1.TransactionSummary;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
@@ -49,7 +49,7 @@ final class TransactionDescribeCommand implements Callable<Integer> {
                 DescribeTransactionRequest.newBuilder().setTransactionalId(id).build();
         try (AkkordClient client = connection.open()) {
             DescribeTransactionResponse described = client.call(Methods.DESCRIBE_TRANSACTION, request);
-            PrintWriter out = Checks.out(spec);
+            PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(described));
             else print(described, out);
         }

@@ -4,8 +4,8 @@ import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.OpenTransaction;
 import akkord.protocol.grpc.v1.TransactionSummary;
-import akkord.sharding.cli.Checks;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
@@ -51,7 +51,7 @@ final class TransactionListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (topic == null && partition != null) throw Checks.misuse(spec, "--partition needs --topic.");
+        if (topic == null && partition != null) throw Invocation.misuse(spec, "--partition needs --topic.");
         try (AkkordClient client = connection.open()) {
             if (topic == null) {
                 List<TransactionSummary> all = client.call(
@@ -75,9 +75,9 @@ final class TransactionListCommand implements Callable<Integer> {
     }
 
     private void print(List<? extends Message> found, Table table, String none) {
-        PrintWriter out = Checks.out(spec);
+        PrintWriter out = Invocation.out(spec);
         if (output == OutputFormat.JSON) out.println(MessageJson.of(found));
-        else if (found.isEmpty()) Checks.err(spec).println(none);
+        else if (found.isEmpty()) Invocation.err(spec).println(none);
         else table.print(out);
     }
 

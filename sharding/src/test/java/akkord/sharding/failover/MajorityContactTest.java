@@ -6,12 +6,12 @@ import akkord.sharding.failover.PeerEvidence.Verdict;
 import org.junit.jupiter.api.Test;
 
 /** When a node takes itself for cut off. */
-class ContactTest {
+class MajorityContactTest {
 
-    private final Contact ofThree = contact(true, 2, 3);
+    private final MajorityContact ofThree = contact(true, 2, 3);
 
-    private static Contact contact(boolean votes, int... others) {
-        Contact contact = new Contact(votes);
+    private static MajorityContact contact(boolean votes, int... others) {
+        MajorityContact contact = new MajorityContact(votes);
         for (int node : others) contact.added(node);
         return contact;
     }
@@ -34,7 +34,7 @@ class ContactTest {
     @Test
     void halfOfTheNodesIsNotMost() {
         assertThat(contact(true, 2).heard(2, Verdict.SILENT)).isEmpty();
-        Contact ofFour = contact(true, 2, 3, 4);
+        MajorityContact ofFour = contact(true, 2, 3, 4);
         ofFour.heard(2, Verdict.SILENT);
         assertThat(ofFour.heard(3, Verdict.SILENT)).isEmpty();
         assertThat(ofFour.heard(4, Verdict.SILENT)).contains(true);
@@ -42,14 +42,14 @@ class ContactTest {
 
     @Test
     void whoHasNoVoteCountsOnlyTheOthers() {
-        Contact contact = contact(false, 1, 2, 3);
+        MajorityContact contact = contact(false, 1, 2, 3);
         contact.heard(1, Verdict.SILENT);
         assertThat(contact.heard(3, Verdict.SILENT)).contains(true);
     }
 
     @Test
     void nodesThatLeaveAndComeChangeTheMajority() {
-        Contact ofFive = contact(true, 2, 3, 4, 5);
+        MajorityContact ofFive = contact(true, 2, 3, 4, 5);
         ofFive.heard(2, Verdict.SILENT);
         ofFive.heard(3, Verdict.SILENT);
         assertThat(ofFive.removed(4)).isEmpty();

@@ -15,16 +15,16 @@ import java.util.function.Consumer;
  * Files begin with a mark when some programs save them: a byte-order mark, which tells UTF-8 or UTF-16. It is no part of the
  * first line, and UTF-16 is made UTF-8, so that lines can be told apart. Without a mark every byte stays as it is.
  */
-final class TextInput {
+final class ByteOrderMarks {
 
     private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
     private static final byte[] LITTLE_ENDIAN_MARK = {(byte) 0xFF, (byte) 0xFE};
     private static final byte[] BIG_ENDIAN_MARK = {(byte) 0xFE, (byte) 0xFF};
 
-    private TextInput() {}
+    private ByteOrderMarks() {}
 
     /** @param remark told what was recognised, as the rest of a sentence that begins with the input's name */
-    static InputStream of(InputStream in, Consumer<String> remark) throws IOException {
+    static InputStream strip(InputStream in, Consumer<String> remark) throws IOException {
         byte[] start = new byte[UTF_8_MARK.length];
         int length = 0;
         // no further than the bytes may be a mark: who types a line waits for its answer
@@ -40,7 +40,7 @@ final class TextInput {
         }
         if (startsWith(begun, LITTLE_ENDIAN_MARK)) return utf8(begun, in, StandardCharsets.UTF_16LE, remark);
         if (startsWith(begun, BIG_ENDIAN_MARK)) return utf8(begun, in, StandardCharsets.UTF_16BE, remark);
-        return length == 0 ? in : new Joined(new ByteArrayInputStream(begun), in);
+        return length == 0 ? in : new JoinedStream(new ByteArrayInputStream(begun), in);
     }
 
     private static boolean mayBecomeAMark(byte[] bytes, int length) {
@@ -57,15 +57,15 @@ final class TextInput {
     private static InputStream utf8(byte[] begun, InputStream in, Charset charset, Consumer<String> remark) {
         remark.accept("is UTF-16 text, which is written as UTF-8");
         InputStream behindMark = new ByteArrayInputStream(begun, 2, begun.length - 2);
-        return new Recoded(new Joined(behindMark, in), charset);
+        return new RecodingStream(new JoinedStream(behindMark, in), charset);
     }
 
     /** One after the other; tells what is available of both, which {@link java.io.SequenceInputStream} does not. */
-    private static final class Joined extends InputStream {
+    private static final class JoinedStream extends InputStream {
         private final InputStream first;
         private final InputStream second;
 
-        Joined(InputStream first, InputStream second) {
+        JoinedStream(InputStream first, InputStream second) {
             this.first = first;
             this.second = second;
         }
@@ -94,7 +94,7 @@ final class TextInput {
     }
 
     /** UTF-16 as UTF-8. */
-    private static final class Recoded extends InputStream {
+    private static final class RecodingStream extends InputStream {
         private static final int CHARS = 64 << 10;
 
         private final InputStream in;
@@ -102,7 +102,7 @@ final class TextInput {
         private final char[] chars = new char[CHARS];
         private ByteArrayInputStream ready = new ByteArrayInputStream(new byte[0]);
 
-        Recoded(InputStream in, Charset charset) {
+        RecodingStream(InputStream in, Charset charset) {
             this.in = in;
             // refuses what is no text, instead of putting question marks in its place
             this.reader = new InputStreamReader(in, charset.newDecoder());

@@ -9,14 +9,14 @@ import java.util.TreeMap;
  * Whether this node hears enough of the others to believe that it still has a say. A node that is gone for certain does
  * not count against it: nobody leads anything there.
  */
-final class Contact {
+final class MajorityContact {
 
     private final int own;
     private final Map<Integer, Verdict> others = new TreeMap<>();
     private boolean cutOff;
 
     /** @param votes whether this node may run the controller itself */
-    Contact(boolean votes) {
+    MajorityContact(boolean votes) {
         this.own = votes ? 1 : 0;
     }
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Offsets by partition, kept as ranges: what a member of a group has printed, and is not yet on record as read. */
-final class Unconfirmed {
+final class UnconfirmedOffsets {
 
     /** By partition and first offset, the offset after the last. */
     private final Map<Integer, TreeMap<Long, Long>> ranges = new HashMap<>();

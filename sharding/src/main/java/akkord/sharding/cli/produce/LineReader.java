@@ -1,6 +1,6 @@
 package akkord.sharding.cli.produce;
 
-import akkord.sharding.cli.output.Text;
+import akkord.sharding.cli.output.Quantities;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * at the end of the stream. Lines share the buffer they were read into: nothing is copied but what straddles
  * two buffers. Of text whose lines all end as Windows ends them, the carriage return is no part of a line either.
  */
-final class Lines {
+final class LineReader {
 
     /** Longer than any record a node may be set to take. */
     static final int LINE_BYTES_MAX = 256 << 20;
@@ -34,7 +34,7 @@ final class Lines {
      * @param beforeWaiting run whenever the next read may block for long: the moment to send what has gathered
      * @param remark told when carriage returns are left out; null: every byte counts
      */
-    Lines(InputStream in, int chunkBytes, Runnable beforeWaiting, @Nullable Consumer<String> remark) {
+    LineReader(InputStream in, int chunkBytes, Runnable beforeWaiting, @Nullable Consumer<String> remark) {
         this.in = in;
         this.chunkBytes = chunkBytes;
         this.beforeWaiting = beforeWaiting;
@@ -102,7 +102,8 @@ final class Lines {
 
     private int capacityFor(int carried) throws IOException {
         if (carried >= LINE_BYTES_MAX)
-            throw new IOException("A line is longer than " + Text.size(LINE_BYTES_MAX) + ": is this a text file?");
+            throw new IOException(
+                    "A line is longer than " + Quantities.size(LINE_BYTES_MAX) + ": is this a text file?");
         return carried < chunkBytes / 2 ? chunkBytes : Math.min(carried * 2, LINE_BYTES_MAX);
     }
 }

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** What several commands ask of their own specification, which picocli fills in before it runs them. */
-public final class Checks {
+/** How a command was called: its options and its streams, by the specification that picocli fills in before it runs. */
+public final class Invocation {
 
-    private Checks() {}
+    private Invocation() {}
 
     /** Refuses a value below {@code least} for an option, if the option was given at all. */
-    public static void given(@Nullable CommandSpec spec, String option, long value, long least) {
+    public static void requireAtLeast(@Nullable CommandSpec spec, String option, long value, long least) {
         CommandSpec self = Objects.requireNonNull(spec);
         if (value < least && self.commandLine().getParseResult().hasMatchedOption(option))
             throw misuse(self, option + " is at least " + least + ", not " + value + ".");

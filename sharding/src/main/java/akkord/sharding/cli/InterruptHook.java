@@ -7,31 +7,31 @@ import java.util.concurrent.TimeUnit;
  * Lets Ctrl-C or SIGTERM end a command the way it would end by itself: the action tells it to stop, then
  * the JVM waits for it, but not for ever. Close it when the command is done.
  */
-public final class Interrupt implements AutoCloseable {
+public final class InterruptHook implements AutoCloseable {
 
     private static final long WAIT_SECONDS_MAX = 5;
 
     private final CountDownLatch done;
     private final Thread hook;
 
-    private Interrupt(CountDownLatch done, Runnable action) {
+    private InterruptHook(CountDownLatch done, Runnable action) {
         this.done = done;
         hook = new Thread(action, "interrupt");
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
     /** @param stop tells the command to stop; called on another thread, once at most */
-    public static Interrupt calls(Runnable stop) {
+    public static InterruptHook calls(Runnable stop) {
         CountDownLatch done = new CountDownLatch(1);
-        return new Interrupt(done, () -> {
+        return new InterruptHook(done, () -> {
             stop.run();
             awaitDone(done);
         });
     }
 
     /** @param ending does all that is left to do, because the command itself cannot be woken */
-    public static Interrupt runs(Runnable ending) {
-        return new Interrupt(new CountDownLatch(0), ending);
+    public static InterruptHook runs(Runnable ending) {
+        return new InterruptHook(new CountDownLatch(0), ending);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class LinesTest {
+class LineReaderTest {
 
     @Test
     void linesAreTheBytesBetweenNewlinesHoweverTheyArrive() throws IOException {
@@ -54,7 +54,7 @@ class LinesTest {
                 return b >= 0 ? 1 : -1;
             }
         };
-        Lines lines = new Lines(slow, 16, handedOver::incrementAndGet, null);
+        LineReader lines = new LineReader(slow, 16, handedOver::incrementAndGet, null);
 
         assertThat(lines.next()).isEqualTo(ByteString.copyFromUtf8("a"));
         assertThat(handedOver).hasValue(2);
@@ -64,7 +64,7 @@ class LinesTest {
 
     private static List<ByteString> read(InputStream in, int chunkBytes) throws IOException {
         List<ByteString> read = new ArrayList<>();
-        Lines lines = new Lines(in, chunkBytes, () -> {}, null);
+        LineReader lines = new LineReader(in, chunkBytes, () -> {}, null);
         for (ByteString line = lines.next(); line != null; line = lines.next()) read.add(line);
         return read;
     }

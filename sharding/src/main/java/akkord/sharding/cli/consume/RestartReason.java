@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param message empty: nothing has gone wrong
  */
-record Interruption(Status.Code code, String message) {
+record RestartReason(Status.Code code, String message) {
 
-    static final Interruption ENDED = new Interruption(Status.Code.OK, "");
+    static final RestartReason ENDED = new RestartReason(Status.Code.OK, "");
 
     /** Null when beginning anew cannot help. @param isKnown whether a position in the partition was ever good */
-    static @Nullable Interruption of(PartitionRecords refused, boolean isKnown) {
+    static @Nullable RestartReason of(PartitionRecords refused, boolean isKnown) {
         Status.Code code = Status.fromCodeValue(refused.getError().getCode()).getCode();
         return canBeMended(code, isKnown)
-                ? new Interruption(code, refused.getError().getMessage())
+                ? new RestartReason(code, refused.getError().getMessage())
                 : null;
     }
 

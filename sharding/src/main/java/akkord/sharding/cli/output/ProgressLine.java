@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 
 /** One line on the terminal that tells how far long work has come; nothing when nobody looks. */
-public final class Progress {
+public final class ProgressLine {
 
     private static final long EVERY_NANOS = 500_000_000;
     private static final String CLEAR_LINE = "\r\033[K";
@@ -17,7 +17,7 @@ public final class Progress {
     private long bytes;
     private boolean dirty;
 
-    public Progress(PrintWriter terminal, boolean shown) {
+    public ProgressLine(PrintWriter terminal, boolean shown) {
         this.terminal = terminal;
         this.shown = shown;
     }
@@ -36,7 +36,7 @@ public final class Progress {
 
     /** {@code 1,000 records, 12.3 MiB, 45.6 MiB/s}. */
     public String soFar() {
-        return Text.throughput(records, bytes, Duration.ofNanos(System.nanoTime() - startNanos));
+        return Quantities.throughput(records, bytes, Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
     public long records() {

@@ -17,7 +17,8 @@ import java.util.function.Predicate;
  * @param isWanted which of them
  * @param words for people: what stands behind the time
  */
-public record EventLines(OutputFormat output, Predicate<ClusterEvent> isWanted, Function<ClusterEvent, String> words) {
+public record EventPrinter(
+        OutputFormat output, Predicate<ClusterEvent> isWanted, Function<ClusterEvent, String> words) {
 
     /**
      * Until interrupted, or the node ends the stream, or nobody reads the lines.
@@ -28,7 +29,7 @@ public record EventLines(OutputFormat output, Predicate<ClusterEvent> isWanted, 
     public void print(Connection connection, int last, long max, PrintWriter out) throws InterruptedException {
         try (AkkordClient client = connection.open();
                 AnswerStream<WatchClusterRequest, ClusterEvent> events = client.watch(last);
-                Interrupt interrupt = Interrupt.calls(events::close)) {
+                InterruptHook interrupt = InterruptHook.calls(events::close)) {
             for (long printed = 0; printed < max; ) {
                 ClusterEvent event = events.next();
                 if (event == null) return;

@@ -6,7 +6,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class UnconfirmedTest {
+class UnconfirmedOffsetsTest {
 
     private static final int OFFSETS = 40;
 
@@ -14,7 +14,7 @@ class UnconfirmedTest {
     void itKnowsEveryOffsetThatWasAddedAndNotConfirmed() {
         long seed = Long.getLong("seed", System.nanoTime());
         Random random = new Random(seed);
-        Unconfirmed ranges = new Unconfirmed();
+        UnconfirmedOffsets ranges = new UnconfirmedOffsets();
         TreeSet<Long> each = new TreeSet<>();
         for (int step = 0; step < 5_000; step++) {
             long offset = random.nextInt(OFFSETS);

@@ -5,7 +5,7 @@ import akkord.protocol.grpc.v1.QueryProgress;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
 import akkord.sharding.cli.consume.RecordFormat;
-import akkord.sharding.cli.output.Text;
+import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AnswerStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Prints what a query finds, at once, and a line in between that tells how far it is. */
-final class FoundPrinter {
+final class MatchPrinter {
 
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long SHOW_EVERY_NANOS = 200_000_000;
@@ -39,7 +39,7 @@ final class FoundPrinter {
     private long shownNanos = System.nanoTime();
 
     /** @param formats by topic @param shown whether somebody looks at the progress */
-    FoundPrinter(PrintStream console, PrintWriter err, Function<String, RecordFormat> formats, boolean shown) {
+    MatchPrinter(PrintStream console, PrintWriter err, Function<String, RecordFormat> formats, boolean shown) {
         this.console = console;
         this.out = new BufferedOutputStream(console, BUFFER_BYTES);
         this.err = err;
@@ -57,7 +57,7 @@ final class FoundPrinter {
         }
         if (shown) {
             end();
-            err.println("Found " + Text.count(records, "record") + "; " + soFar());
+            err.println("Found " + Quantities.count(records, "record") + "; " + soFar());
             err.flush();
         }
         return isWhole;
@@ -85,7 +85,7 @@ final class FoundPrinter {
             tell(partition + " was not looked through to its end: "
                     + progress.getError().getMessage());
         if (progress.getUnreadableBatches() > 0)
-            tell(partition + " has " + Text.count(progress.getUnreadableBatches(), "batch", "batches")
+            tell(partition + " has " + Quantities.count(progress.getUnreadableBatches(), "batch", "batches")
                     + " that cannot be read, so that nobody knows what is in there.");
     }
 
@@ -101,13 +101,14 @@ final class FoundPrinter {
         if (now - shownNanos < SHOW_EVERY_NANOS) return;
         shownNanos = now;
         err.print(CLEAR_LINE + soFar() + ", "
-                + Text.size(left.values().stream().mapToLong(Long::longValue).sum()) + " to go");
+                + Quantities.size(
+                        left.values().stream().mapToLong(Long::longValue).sum()) + " to go");
         err.flush();
         dirty = true;
     }
 
     private String soFar() {
-        return Text.size(bytesRead) + " read, " + Text.size(bytesSkipped) + " passed over by indexes";
+        return Quantities.size(bytesRead) + " read, " + Quantities.size(bytesSkipped) + " passed over by indexes";
     }
 
     /** Takes the line away, so that what is printed next stands alone. */

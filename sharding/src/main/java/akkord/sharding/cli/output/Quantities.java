@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Locale;
 
 /** Numbers as people read them. */
-public final class Text {
+public final class Quantities {
 
     private static final double MIB = 1 << 20;
 
-    private Text() {}
+    private Quantities() {}
 
     /** {@code 1 record}, {@code 2 records}. */
     public static String count(long count, String noun) {

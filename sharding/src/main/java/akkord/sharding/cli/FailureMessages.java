@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** Turns whatever ends a command early into one sentence on standard error and an exit code. */
-public final class Sentences {
+public final class FailureMessages {
 
     private static final Map<String, String> EXIT_CODES = new LinkedHashMap<>();
 
@@ -23,14 +23,14 @@ public final class Sentences {
         EXIT_CODES.put("2", "the command line is wrong");
     }
 
-    private Sentences() {}
+    private FailureMessages() {}
 
     /** Answers {@code commandLine}, which from now on fails in sentences. */
     public static CommandLine install(CommandLine commandLine) {
         tellExitCodes(commandLine);
         return commandLine
-                .setExecutionExceptionHandler(Sentences::failed)
-                .setParameterExceptionHandler(Sentences::misused);
+                .setExecutionExceptionHandler(FailureMessages::failed)
+                .setParameterExceptionHandler(FailureMessages::misused);
     }
 
     private static void tellExitCodes(CommandLine command) {
@@ -38,7 +38,7 @@ public final class Sentences {
                 .usageMessage()
                 .exitCodeListHeading("%nExit codes:%n")
                 .exitCodeList(new LinkedHashMap<>(EXIT_CODES));
-        command.getSubcommands().values().forEach(Sentences::tellExitCodes);
+        command.getSubcommands().values().forEach(FailureMessages::tellExitCodes);
     }
 
     private static int failed(Exception why, CommandLine command, ParseResult parsed) {
