@@ -32,9 +32,11 @@ public final class ConsumeCall implements Consumer {
                     ActorRef<MemberMessage> member = system.systemActorOf(
                             ConsumeMember.create(context), "consume-" + UUID.randomUUID(), Props.empty());
                     in.mapAsync(1, request -> said(member, request))
-                            .runWith(Sink.onComplete(done -> member.tell(MemberMessage.Own.SAID_ALL)), materializer);
+                            .runWith(
+                                    Sink.onComplete(done -> member.tell(MemberMessage.StreamEnd.REQUESTS_ENDED)),
+                                    materializer);
                     return Source.unfoldAsync(member, ConsumeCall::next).watchTermination((ignored, ended) -> {
-                        ended.whenComplete((done, failure) -> member.tell(MemberMessage.Own.OVER));
+                        ended.whenComplete((done, failure) -> member.tell(MemberMessage.StreamEnd.OVER));
                         return NotUsed.getInstance();
                     });
                 })
@@ -43,14 +45,14 @@ public final class ConsumeCall implements Consumer {
 
     private static CompletionStage<Done> said(ActorRef<MemberMessage> member, ConsumeRequest request) {
         CompletableFuture<Done> done = new CompletableFuture<>();
-        member.tell(new MemberMessage.Said(request, done));
+        member.tell(new MemberMessage.ClientRequest(request, done));
         return done;
     }
 
     private static CompletionStage<Optional<akka.japi.Pair<ActorRef<MemberMessage>, ConsumeResponse>>> next(
             ActorRef<MemberMessage> member) {
         CompletableFuture<Optional<ConsumeResponse>> answer = new CompletableFuture<>();
-        member.tell(new MemberMessage.Next(answer));
+        member.tell(new MemberMessage.Demand(answer));
         return answer.thenApply(given -> given.map(response -> akka.japi.Pair.create(member, response)));
     }
 }

@@ -11,10 +11,10 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.door.grpc.consume.MemberMessage.Next;
-import akkord.protocol.door.grpc.consume.MemberMessage.Own;
-import akkord.protocol.door.grpc.consume.MemberMessage.Said;
-import akkord.protocol.door.grpc.consume.MemberMessage.Then;
+import akkord.protocol.door.grpc.consume.MemberMessage.ClientRequest;
+import akkord.protocol.door.grpc.consume.MemberMessage.Continuation;
+import akkord.protocol.door.grpc.consume.MemberMessage.Demand;
+import akkord.protocol.door.grpc.consume.MemberMessage.StreamEnd;
 import akkord.protocol.group.ConsumerBytes;
 import akkord.protocol.group.GroupReply;
 import akkord.protocol.grpc.v1.CommitPositions;
@@ -55,12 +55,12 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
 
     private final ConsumeContext context;
     private final TimerScheduler<MemberMessage> timers;
-    private final Answers answers = new Answers();
-    private final Rounds rounds;
+    private final PendingAnswers answers = new PendingAnswers();
+    private final RequestRounds rounds;
     private Phase phase = Phase.NEW;
     private @Nullable Membership membership;
     private @Nullable KnownPartitions known;
-    private @Nullable Reading reading;
+    private @Nullable GroupReading reading;
     private boolean atMostOnce;
     private boolean withRecords;
     private boolean pulling;
@@ -72,7 +72,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         super(actor);
         this.timers = timers;
         this.context = context;
-        this.rounds = new Rounds(actor, timers);
+        this.rounds = new RequestRounds(actor, timers);
     }
 
     static Behavior<MemberMessage> create(ConsumeContext context) {
@@ -82,26 +82,26 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     @Override
     public Receive<MemberMessage> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Said.class, this::onSaid)
-                .onMessage(Next.class, this::onNext)
-                .onMessage(Then.class, this::onThen)
-                .onMessageEquals(Own.SAID_ALL, this::onSaidAll)
-                .onMessageEquals(Own.OVER, this::onOver)
+                .onMessage(ClientRequest.class, this::onRequest)
+                .onMessage(Demand.class, this::onDemand)
+                .onMessage(Continuation.class, this::onContinuation)
+                .onMessageEquals(StreamEnd.REQUESTS_ENDED, this::onRequestsEnded)
+                .onMessageEquals(StreamEnd.OVER, this::onOver)
                 .onSignal(PostStop.class, stopped -> onStopped())
                 .build();
     }
 
-    private Behavior<MemberMessage> onThen(Then then) {
+    private Behavior<MemberMessage> onContinuation(Continuation then) {
         then.run().run();
         return flushed();
     }
 
-    private Behavior<MemberMessage> onNext(Next asked) {
+    private Behavior<MemberMessage> onDemand(Demand asked) {
         answers.room(asked.answer());
         return flushed();
     }
 
-    private Behavior<MemberMessage> onSaid(Said said) {
+    private Behavior<MemberMessage> onRequest(ClientRequest said) {
         boolean joins = phase == Phase.NEW && said.request().hasJoin();
         if (joins && said.request().getJoin().getDelivery() == Delivery.DELIVERY_QUEUE)
             return QueueMember.create(getContext(), timers, context, answers, said);
@@ -138,8 +138,8 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         withRecords = !join.getWithoutRecords();
         Membership mine = new Membership(context, join);
         membership = mine;
-        reading = new Reading(context.fetch(), join.getStart(), join.getMaxBytes(), join.getUncommitted());
-        timers.startTimerWithFixedDelay(BEAT, new Then(this::beat), mine.beatEvery());
+        reading = new GroupReading(context.fetch(), join.getStart(), join.getMaxBytes(), join.getUncommitted());
+        timers.startTimerWithFixedDelay(BEAT, new Continuation(this::beat), mine.beatEvery());
         taken();
         join();
     }
@@ -148,7 +148,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         return Objects.requireNonNull(membership, "who has joined is somebody");
     }
 
-    private Reading reading() {
+    private GroupReading reading() {
         return Objects.requireNonNull(reading, "who has joined reads");
     }
 
@@ -270,7 +270,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         else onRead(reading().take(pulled.get()));
     }
 
-    private void onRead(Reading.Taken answer) {
+    private void onRead(GroupReading.TakenRecords answer) {
         // until then the others are read on: they may be slower to answer than a node that is gone
         if (!answer.isWhole()) readAnewLater();
         if (answer.records().getPartitionsCount() == 0) return;
@@ -282,7 +282,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private void commitFirst(FetchResponse records) {
         pulling = true;
         committing = true;
-        rounds.whenAnswered(mine().commit(mine().generation(), Reading.behind(records)), (committed, why) -> {
+        rounds.whenAnswered(mine().commit(mine().generation(), GroupReading.behind(records)), (committed, why) -> {
             pulling = false;
             committing = false;
             if (Membership.refusal(committed).isEmpty()) answers.records(records);
@@ -291,7 +291,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     }
 
     private void commit(CommitPositions commit) {
-        Reading present = reading;
+        GroupReading present = reading;
         String wrong = present == null || commit.getGeneration() <= 0
                 ? "a commit names the generation of its assignment"
                 : present.problem(commit);
@@ -302,8 +302,8 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         // whatever the phase is by then: the coordinator knows whose commits count
         getContext()
                 .pipeToSelf(
-                        mine().commit(commit.getGeneration(), Reading.offsets(commit)),
-                        (kept, why) -> new Then(() -> committed(Membership.refusal(kept))));
+                        mine().commit(commit.getGeneration(), GroupReading.offsets(commit)),
+                        (kept, why) -> new Continuation(() -> committed(Membership.refusal(kept))));
     }
 
     private void committed(String refusal) {
@@ -361,7 +361,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         if (phase == Phase.ENDED) return;
         phase = Phase.ENDED;
         rounds.next();
-        Reading open = reading;
+        GroupReading open = reading;
         if (open != null) open.stop();
         Membership left = membership;
         var gone = left == null ? null : left.leave();
@@ -370,7 +370,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         else rounds.whenAnswered(gone, (answer, failed) -> answers.end(null));
     }
 
-    private Behavior<MemberMessage> onSaidAll() {
+    private Behavior<MemberMessage> onRequestsEnded() {
         end(null);
         return flushed();
     }

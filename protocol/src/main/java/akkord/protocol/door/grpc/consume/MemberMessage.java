@@ -10,17 +10,17 @@ import java.util.concurrent.CompletableFuture;
 sealed interface MemberMessage {
 
     /** By the client. @param taken completed when the next message may come */
-    record Said(ConsumeRequest request, CompletableFuture<Done> taken) implements MemberMessage {}
+    record ClientRequest(ConsumeRequest request, CompletableFuture<Done> taken) implements MemberMessage {}
 
     /** The client has room for an answer. */
-    record Next(CompletableFuture<Optional<ConsumeResponse>> answer) implements MemberMessage {}
+    record Demand(CompletableFuture<Optional<ConsumeResponse>> answer) implements MemberMessage {}
 
     /** Something that was asked has been answered, or it is time for something. */
-    record Then(Runnable run) implements MemberMessage {}
+    record Continuation(Runnable run) implements MemberMessage {}
 
-    enum Own implements MemberMessage {
+    enum StreamEnd implements MemberMessage {
         /** The client has no more to say: it leaves. */
-        SAID_ALL,
+        REQUESTS_ENDED,
         /** The stream has ended. */
         OVER
     }

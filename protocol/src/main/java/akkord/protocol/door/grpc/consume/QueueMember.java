@@ -10,10 +10,10 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
-import akkord.protocol.door.grpc.consume.MemberMessage.Next;
-import akkord.protocol.door.grpc.consume.MemberMessage.Own;
-import akkord.protocol.door.grpc.consume.MemberMessage.Said;
-import akkord.protocol.door.grpc.consume.MemberMessage.Then;
+import akkord.protocol.door.grpc.consume.MemberMessage.ClientRequest;
+import akkord.protocol.door.grpc.consume.MemberMessage.Continuation;
+import akkord.protocol.door.grpc.consume.MemberMessage.Demand;
+import akkord.protocol.door.grpc.consume.MemberMessage.StreamEnd;
 import akkord.protocol.group.GroupReply.ConsumerHeartbeatSeen;
 import akkord.protocol.grpc.v1.AcknowledgeRecords;
 import akkord.protocol.grpc.v1.JoinConsumers;
@@ -31,12 +31,12 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
 
     private final TimerScheduler<MemberMessage> timers;
     private final ConsumeContext context;
-    private final Answers answers;
+    private final PendingAnswers answers;
     private final Executor here;
     private final QueueMembership membership;
-    private final Unacknowledged given;
+    private final UnacknowledgedRecords given;
     private final QueueReading reading;
-    private final Acknowledging acknowledging;
+    private final QueueAcknowledgements acknowledging;
     private boolean ended;
     private @Nullable CompletableFuture<Done> taken;
 
@@ -44,18 +44,18 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
             ActorContext<MemberMessage> actor,
             TimerScheduler<MemberMessage> timers,
             ConsumeContext context,
-            Answers answers,
+            PendingAnswers answers,
             JoinConsumers join) {
         super(actor);
         this.timers = timers;
         this.context = context;
         this.answers = answers;
-        this.here = run -> actor.getSelf().tell(new Then(run));
+        this.here = run -> actor.getSelf().tell(new Continuation(run));
         this.membership = new QueueMembership(context, join);
-        this.given = new Unacknowledged(context.settings().queueRecords(join.getMaxRecords()));
+        this.given = new UnacknowledgedRecords(context.settings().queueRecords(join.getMaxRecords()));
         this.reading = new QueueReading(
                 context, join, membership.memberId(), here, this::onDelivered, run -> later(REST, run));
-        this.acknowledging = new Acknowledging(context.shares(), membership.memberId(), reading, given);
+        this.acknowledging = new QueueAcknowledgements(context.shares(), membership.memberId(), reading, given);
     }
 
     /** Goes on with a stream whose first message is {@code join}. */
@@ -63,8 +63,8 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
             ActorContext<MemberMessage> actor,
             TimerScheduler<MemberMessage> timers,
             ConsumeContext context,
-            Answers answers,
-            Said join) {
+            PendingAnswers answers,
+            ClientRequest join) {
         QueueMember member =
                 new QueueMember(actor, timers, context, answers, join.request().getJoin());
         member.begin(join);
@@ -74,16 +74,16 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
     @Override
     public Receive<MemberMessage> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Said.class, this::onSaid)
-                .onMessage(Next.class, this::onNext)
-                .onMessage(Then.class, this::onThen)
-                .onMessageEquals(Own.SAID_ALL, this::onSaidAll)
-                .onMessageEquals(Own.OVER, this::onOver)
+                .onMessage(ClientRequest.class, this::onRequest)
+                .onMessage(Demand.class, this::onDemand)
+                .onMessage(Continuation.class, this::onContinuation)
+                .onMessageEquals(StreamEnd.REQUESTS_ENDED, this::onRequestsEnded)
+                .onMessageEquals(StreamEnd.OVER, this::onOver)
                 .onSignal(PostStop.class, stopped -> onStopped())
                 .build();
     }
 
-    private void begin(Said join) {
+    private void begin(ClientRequest join) {
         taken = join.taken();
         Refusal wrong = QueueMembership.problem(
                 join.request().getJoin(), context.metadata().image());
@@ -93,17 +93,17 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         flushed();
     }
 
-    private Behavior<MemberMessage> onThen(Then then) {
+    private Behavior<MemberMessage> onContinuation(Continuation then) {
         if (!ended) then.run().run();
         return flushed();
     }
 
-    private Behavior<MemberMessage> onNext(Next asked) {
+    private Behavior<MemberMessage> onDemand(Demand asked) {
         answers.room(asked.answer());
         return flushed();
     }
 
-    private Behavior<MemberMessage> onSaid(Said said) {
+    private Behavior<MemberMessage> onRequest(ClientRequest said) {
         taken = said.taken();
         switch (said.request().getSayCase()) {
             case ACKNOWLEDGE -> acknowledge(said.request().getAcknowledge());
@@ -129,7 +129,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
                 .acknowledge(said, here)
                 .whenCompleteAsync(
                         (refusal, failure) -> {
-                            answers.committed(refusal == null ? Acknowledging.UNANSWERED : refusal);
+                            answers.committed(refusal == null ? QueueAcknowledgements.UNANSWERED : refusal);
                             taken();
                         },
                         here);
@@ -149,7 +149,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         boolean changed = membership.isJoined()
                 && reading.assign(membership.assigned(), context.metadata().image());
         if (changed) answers.assigned(reading.assigned(membership.epoch()));
-        timers.startSingleTimer(BEAT, new Then(this::beat), membership.beatAfter());
+        timers.startSingleTimer(BEAT, new Continuation(this::beat), membership.beatAfter());
     }
 
     private void onDelivered(QueueReading.Batch batch) {
@@ -160,7 +160,8 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
     }
 
     private void later(String timer, Runnable what) {
-        timers.startSingleTimer(timer, new Then(what), context.settings().retryAfter());
+        timers.startSingleTimer(
+                timer, new Continuation(what), context.settings().retryAfter());
     }
 
     private void end(@Nullable Refusal why) {
@@ -172,7 +173,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         reading.close();
     }
 
-    private Behavior<MemberMessage> onSaidAll() {
+    private Behavior<MemberMessage> onRequestsEnded() {
         end(null);
         return flushed();
     }
@@ -194,7 +195,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         if (!hasRoom || ended) return this;
         int room = given.room();
         if (room > 0) reading.readOn(room);
-        else timers.startSingleTimer(LOCKS, new Then(() -> {}), Duration.ofMillis(given.millisToNextEnd()));
+        else timers.startSingleTimer(LOCKS, new Continuation(() -> {}), Duration.ofMillis(given.millisToNextEnd()));
         return this;
     }
 }

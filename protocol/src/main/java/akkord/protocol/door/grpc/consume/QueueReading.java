@@ -57,7 +57,7 @@ final class QueueReading {
     /** By name: all that it has asked for anything, and of which it may still have records. */
     private final Map<TopicPartition, ShareKey> asked = new HashMap<>();
 
-    private final Unreadable unreadable = new Unreadable();
+    private final UnreadablePartitions unreadable = new UnreadablePartitions();
     private boolean everAssigned;
     private boolean busy;
 

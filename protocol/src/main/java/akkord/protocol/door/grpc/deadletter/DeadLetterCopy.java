@@ -63,17 +63,21 @@ public final class DeadLetterCopy implements DeadLetters {
         }
     }
 
-    private CompletionStage<Originals.Found> originals(
+    private CompletionStage<OriginalRecords.Found> originals(
             ShareKey key, TopicPartition source, boolean isThere, List<DeadLetter> letters) {
         boolean areWanted = context.groups().of(key.group()).flag(DeadLetterTopic.COPY);
         return areWanted && isThere
-                ? Originals.read(
+                ? OriginalRecords.read(
                         context.fetch(), source, letters, context.settings().bytesMax())
-                : CompletableFuture.completedFuture(Originals.Found.none(letters));
+                : CompletableFuture.completedFuture(OriginalRecords.Found.none(letters));
     }
 
     private CompletionStage<Copied> write(
-            TopicImage topic, ShareKey key, TopicPartition source, List<DeadLetter> letters, Originals.Found found) {
+            TopicImage topic,
+            ShareKey key,
+            TopicPartition source,
+            List<DeadLetter> letters,
+            OriginalRecords.Found found) {
         int bytesMax = Math.min(
                 context.messageBytesMax().applyAsInt(topic), context.settings().recordBytesMax());
         List<NewRecord> records = new LetterRecords(source, key.group(), bytesMax).of(letters, found);

@@ -35,7 +35,7 @@ final class LetterRecords {
     }
 
     /** A record for each of the offsets looked at, in their order. */
-    List<NewRecord> of(List<DeadLetter> letters, Originals.Found found) {
+    List<NewRecord> of(List<DeadLetter> letters, OriginalRecords.Found found) {
         List<NewRecord> records = new ArrayList<>();
         for (DeadLetter letter : letters)
             for (long offset = letter.first(); offset <= letter.last() && records.size() < found.count(); offset++)

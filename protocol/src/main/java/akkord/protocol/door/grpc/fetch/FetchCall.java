@@ -34,7 +34,7 @@ final class FetchCall {
 
     private CompletionStage<FetchResponse> look(
             FetchRequest request,
-            FetchReads.Started started,
+            FetchReads.StartPositions started,
             List<FetchPosition> positions,
             FetchBytes.Share share,
             FetchWait wait) {

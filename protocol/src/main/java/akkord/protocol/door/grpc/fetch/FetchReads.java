@@ -63,14 +63,14 @@ final class FetchReads {
      * The positions {@code request} begins at, those refused as a round of refusals. Where it asks for an end that a new leader is
      * about to know, it waits for that a moment: less was told before, and would be taken for all there is.
      */
-    CompletionStage<Started> start(FetchRequest request) {
+    CompletionStage<StartPositions> start(FetchRequest request) {
         return start(request, System.nanoTime() + END_KNOWN_WITHIN_NANOS);
     }
 
-    private CompletionStage<Started> start(FetchRequest request, long untilNanos) {
+    private CompletionStage<StartPositions> start(FetchRequest request, long untilNanos) {
         return CompletableFuture.supplyAsync(
                         () -> System.nanoTime() - untilNanos < 0 && reader.isToKnowMore(request)
-                                ? Optional.<Started>empty()
+                                ? Optional.<StartPositions>empty()
                                 : Optional.of(started(request)),
                         files)
                 .thenCompose(started -> {
@@ -82,9 +82,9 @@ final class FetchReads {
     }
 
     /** @param positions to read on from @param refused partitions that cannot be read, in an answer of their own */
-    record Started(List<FetchPosition> positions, List<PartitionRead> refused) {}
+    record StartPositions(List<FetchPosition> positions, List<PartitionRead> refused) {}
 
-    private Started started(FetchRequest request) {
+    private StartPositions started(FetchRequest request) {
         if (request.getPartitionsCount() == 0)
             throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names no partitions");
         List<FetchPosition> positions = new ArrayList<>();
@@ -103,7 +103,7 @@ final class FetchReads {
             var first = refused.get(0).refusal();
             if (first != null) throw new RefusedException(first);
         }
-        return new Started(positions, refused);
+        return new StartPositions(positions, refused);
     }
 
     /** One look at each position; the first to have anything gives a batch however large. */

@@ -99,14 +99,14 @@ final class PartitionReader {
                 .setHighWatermark(view.highWatermark())
                 .setLastStableOffset(view.lastStableOffset());
         LogReader log = view.log();
-        Decoded found = log == null || (bytesMax <= 0 && !atLeastOneBatch)
-                ? new Decoded(0, from.offset())
+        DecodedRecords found = log == null || (bytesMax <= 0 && !atLeastOneBatch)
+                ? new DecodedRecords(0, from.offset())
                 : find(log, from, below, records, bytesMax, atLeastOneBatch);
         long next = found.nextOffset;
         FetchPosition reached = from.at(next);
         FetchPosition again = records.getRecordsCount() > 0 ? from : reached;
         boolean isFull = log != null && next < below;
-        boolean isNews = next != from.told() || reached.isAtEnd();
+        boolean isNews = next != from.clientOffset() || reached.isAtEnd();
         return new PartitionRead(
                 reached,
                 again,
@@ -118,7 +118,7 @@ final class PartitionReader {
     }
 
     /** Goes on over batches that have nothing for the reader. */
-    private Decoded find(
+    private DecodedRecords find(
             LogReader log,
             FetchPosition from,
             long below,
@@ -132,16 +132,16 @@ final class PartitionReader {
             int most = passed == 0 ? bytesMax : Math.max(bytesMax, PASSED_AT_A_TIME);
             try (LogSlice slice = log.read(next, below, most, atLeastOneBatch)) {
                 // Compaction may leave nothing up to the end.
-                if (slice.length() == 0) return new Decoded(0, atLeastOneBatch ? below : next);
-                Decoded decoded = decode(
+                if (slice.length() == 0) return new DecodedRecords(0, atLeastOneBatch ? below : next);
+                DecodedRecords decoded = decode(
                         slice, next, below, records, bytesMax, filter(log, from, Math.min(below, slice.endOffset())));
                 if (records.getRecordsCount() > 0)
-                    return new Decoded(Math.max(slice.length(), decoded.bytes), decoded.nextOffset);
+                    return new DecodedRecords(Math.max(slice.length(), decoded.bytes), decoded.nextOffset);
                 next = decoded.nextOffset;
                 passed += slice.length();
             }
         }
-        return new Decoded(0, next);
+        return new DecodedRecords(0, next);
     }
 
     private static BatchReader.Filter filter(LogReader log, FetchPosition from, long below) {
@@ -149,14 +149,14 @@ final class PartitionReader {
     }
 
     /** @param bytes of records in the answer @param nextOffset where to go on */
-    private record Decoded(int bytes, long nextOffset) {}
+    private record DecodedRecords(int bytes, long nextOffset) {}
 
     /**
      * The first batch may begin below the offset asked for, and the last one end above {@code below}. What was
      * compressed may be far larger than its place in the log: the answer ends in the middle of a batch, behind at
      * least one record, when it has twice the size asked for.
      */
-    private Decoded decode(
+    private DecodedRecords decode(
             LogSlice slice,
             long offset,
             long below,
@@ -175,7 +175,7 @@ final class PartitionReader {
                 if (reader.offset() < offset || reader.offset() >= below) continue;
                 FetchedRecord record = record(reader);
                 int size = record.getSerializedSize();
-                if (bytes > 0 && bytes + (long) size > answerMax) return new Decoded(bytes, record.getOffset());
+                if (bytes > 0 && bytes + (long) size > answerMax) return new DecodedRecords(bytes, record.getOffset());
                 records.addRecords(record);
                 bytes += size;
                 next = record.getOffset() + 1;
@@ -185,13 +185,13 @@ final class PartitionReader {
                 throw slice.damaged(reader.batchStart(), String.valueOf(damaged.getMessage()))
                         .onlyInBatchUpTo(RecordBatch.lastOffset(batches, reader.batchStart()));
             if (bytes == 0) throw unreadable(next, reader, damaged);
-            return new Decoded(bytes, next);
+            return new DecodedRecords(bytes, next);
         } catch (BatchTooLargeException tooLarge) {
             throw new RefusedException(
                     ErrorCode.RECORD_LIST_TOO_LARGE,
                     records.getTopic() + "-" + records.getPartition() + ": " + tooLarge.getMessage());
         }
-        return new Decoded(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
+        return new DecodedRecords(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
     }
 
     /** A producer's mistake: it must not take the partition from everybody else. */

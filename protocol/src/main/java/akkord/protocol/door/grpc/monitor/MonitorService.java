@@ -183,14 +183,14 @@ public final class MonitorService implements Monitor {
                 .toList();
     }
 
-    private record Gathered<P>(List<P> parts, List<Integer> silent) {}
+    private record NodeAnswers<P>(List<P> parts, List<Integer> silent) {}
 
-    private <P> CompletionStage<Gathered<P>> gather(
+    private <P> CompletionStage<NodeAnswers<P>> gather(
             CompletionStage<List<P>> here,
             List<NodeImage> nodes,
             Function<Monitor, CompletionStage<List<P>>> question) {
-        CompletionStage<Gathered<P>> all =
-                here.thenApply(own -> new Gathered<>(new ArrayList<>(own), new ArrayList<>()));
+        CompletionStage<NodeAnswers<P>> all =
+                here.thenApply(own -> new NodeAnswers<>(new ArrayList<>(own), new ArrayList<>()));
         for (NodeImage node : nodes)
             all = all.thenCombineAsync(
                     context.ask(node, question),

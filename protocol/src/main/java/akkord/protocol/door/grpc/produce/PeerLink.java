@@ -37,8 +37,8 @@ final class PeerLink {
     private final NodeImage node;
     private final int waitingMax;
     private final PeersClient client;
-    private final BoundedSourceQueue<PassedBatches> requests;
-    private final Map<Long, PassedBatches> waiting = new LinkedHashMap<>();
+    private final BoundedSourceQueue<ForwardedBatches> requests;
+    private final Map<Long, ForwardedBatches> waiting = new LinkedHashMap<>();
     private final Map<TopicPartition, Integer> waitingFor = new HashMap<>();
     private long last;
     private boolean ended;
@@ -49,7 +49,7 @@ final class PeerLink {
             NodeImage node,
             int waitingMax,
             PeersClient client,
-            BoundedSourceQueue<PassedBatches> requests) {
+            BoundedSourceQueue<ForwardedBatches> requests) {
         this.peers = peers;
         this.node = node;
         this.waitingMax = waitingMax;
@@ -62,9 +62,9 @@ final class PeerLink {
         ActorSystem<?> system = peers.system();
         GrpcClientSettings settings = peers.of(node);
         PeersClient client = PeersClient.create(settings, system);
-        var queue = Source.<PassedBatches>queue(PARTITIONS_MAX * waitingMax).preMaterialize(system);
+        var queue = Source.<ForwardedBatches>queue(PARTITIONS_MAX * waitingMax).preMaterialize(system);
         PeerLink link = new PeerLink(peers, node, waitingMax, client, queue.first());
-        client.append(queue.second().mapConcat(PassedBatches::parts))
+        client.append(queue.second().mapConcat(ForwardedBatches::parts))
                 .toMat(Sink.foreach(link::answered), Keep.right())
                 .run(system)
                 .whenComplete((done, failure) -> link.ended(failure));
@@ -81,7 +81,7 @@ final class PeerLink {
     }
 
     /** Its answer completes, or fails when it is not known what has become of it. */
-    void send(PassedBatches request) {
+    void send(ForwardedBatches request) {
         ForwardStream stream;
         RuntimeException refusal;
         synchronized (this) {
@@ -94,7 +94,7 @@ final class PeerLink {
     }
 
     /** Returns why it cannot be sent. */
-    private @Nullable RuntimeException enqueue(PassedBatches request) {
+    private @Nullable RuntimeException enqueue(ForwardedBatches request) {
         int before = waitingFor.getOrDefault(request.partition(), 0);
         if (before >= waitingMax) return tooMany("partition " + request.partition());
         long number = ++last;
@@ -112,20 +112,20 @@ final class PeerLink {
                 ErrorCode.LEADER_NOT_AVAILABLE, "too many requests wait for " + where + "; try again");
     }
 
-    private synchronized @Nullable PassedBatches forget(long number) {
-        PassedBatches known = waiting.remove(number);
+    private synchronized @Nullable ForwardedBatches forget(long number) {
+        ForwardedBatches known = waiting.remove(number);
         if (known != null)
             waitingFor.computeIfPresent(known.partition(), (partition, count) -> count == 1 ? null : count - 1);
         return known;
     }
 
     private void answered(BatchesAppended answer) {
-        PassedBatches request = forget(answer.getNumber());
+        ForwardedBatches request = forget(answer.getNumber());
         if (request != null) request.answered(answer);
     }
 
     private void ended(@Nullable Throwable failure) {
-        List<PassedBatches> left;
+        List<ForwardedBatches> left;
         synchronized (this) {
             ended = true;
             left = new ArrayList<>(waiting.values());

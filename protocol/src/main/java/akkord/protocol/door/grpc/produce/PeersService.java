@@ -38,36 +38,36 @@ public final class PeersService implements Peers {
     public Source<BatchesAppended, NotUsed> append(Source<BatchesPart, NotUsed> in) {
         return in.statefulMapConcat(() -> new Parts()::take)
                 .mapAsync(1, this::begin)
-                .mapAsyncUnordered(PeerLink.PARTITIONS_MAX * waitingMax, begun -> begun.answer);
+                .mapAsyncUnordered(PeerLink.PARTITIONS_MAX * waitingMax, pending -> pending.answer);
     }
 
     /** On its way to its partition, in the order of the stream. */
-    private record Begun(CompletionStage<BatchesAppended> answer) {}
+    private record PendingAppend(CompletionStage<BatchesAppended> answer) {}
 
-    private CompletionStage<Begun> begin(Passed passed) {
-        int bytes = passed.batches.size();
+    private CompletionStage<PendingAppend> begin(ForwardedRequest request) {
+        int bytes = request.batches.size();
         return inFlight.take(bytes).handle((turn, refused) -> {
             if (refused != null)
-                return new Begun(CompletableFuture.completedFuture(
-                        answer(passed, new NotAppended(GrpcStatuses.refusal(refused)))));
-            return new Begun(append(passed).handle((result, failure) -> {
+                return new PendingAppend(CompletableFuture.completedFuture(
+                        answer(request, new NotAppended(GrpcStatuses.refusal(refused)))));
+            return new PendingAppend(append(request).handle((result, failure) -> {
                 inFlight.giveBack(bytes);
-                return answer(passed, failure == null ? result : new NotAppended(GrpcStatuses.refusal(failure)));
+                return answer(request, failure == null ? result : new NotAppended(GrpcStatuses.refusal(failure)));
             }));
         });
     }
 
-    private CompletionStage<AppendResult> append(Passed passed) {
+    private CompletionStage<AppendResult> append(ForwardedRequest request) {
         try {
-            return produce.append(passed.head, ByteBuffer.wrap(passed.batches.toByteArray()));
+            return produce.append(request.head, ByteBuffer.wrap(request.batches.toByteArray()));
         } catch (RuntimeException refused) {
             return CompletableFuture.failedFuture(refused);
         }
     }
 
-    private static BatchesAppended answer(Passed passed, AppendResult result) {
+    private static BatchesAppended answer(ForwardedRequest request, AppendResult result) {
         BatchesAppended.Builder answer =
-                BatchesAppended.newBuilder().setNumber(passed.head.getNumber()).setBaseOffset(-1);
+                BatchesAppended.newBuilder().setNumber(request.head.getNumber()).setBaseOffset(-1);
         if (result instanceof Appended appended)
             answer.setBaseOffset(appended.baseOffset()).setAppendTimeMs(appended.logAppendTimeMillis());
         else if (result instanceof NotAppended not) {
@@ -78,18 +78,18 @@ public final class PeersService implements Peers {
     }
 
     /** A whole request. */
-    private record Passed(BatchesPart head, ByteString batches) {}
+    private record ForwardedRequest(BatchesPart head, ByteString batches) {}
 
     /** The parts of the request that is coming in. */
     private static final class Parts {
         private BatchesPart head = BatchesPart.getDefaultInstance();
         private ByteString batches = ByteString.EMPTY;
 
-        List<Passed> take(BatchesPart part) {
+        List<ForwardedRequest> take(BatchesPart part) {
             if (batches.isEmpty()) head = part.toBuilder().clearBatches().build();
             batches = batches.concat(part.getBatches());
             if (batches.size() < head.getSize()) return List.of();
-            Passed whole = new Passed(head, batches);
+            ForwardedRequest whole = new ForwardedRequest(head, batches);
             batches = ByteString.EMPTY;
             return List.of(whole);
         }

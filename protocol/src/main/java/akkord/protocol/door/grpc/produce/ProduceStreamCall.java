@@ -41,7 +41,7 @@ final class ProduceStreamCall {
     }
 
     /** A request that may be held, or the reason why not. */
-    private record Admitted(ProduceRequest request, CompletionStage<Void> turn) {}
+    private record AdmittedRequest(ProduceRequest request, CompletionStage<Void> turn) {}
 
     /** Called by the stream, one request at a time, except for {@link #ended}. */
     private final class OneStream {
@@ -59,11 +59,11 @@ final class ProduceStreamCall {
 
         private boolean over;
 
-        CompletionStage<Admitted> admit(ProduceRequest request) {
+        CompletionStage<AdmittedRequest> admit(ProduceRequest request) {
             CompletionStage<Void> turn = share.take(request.getSerializedSize());
             return turn.handle((taken, refused) -> {
                 if (refused == null) admitted(request.getSerializedSize());
-                return new Admitted(request, turn);
+                return new AdmittedRequest(request, turn);
             });
         }
 
@@ -84,7 +84,7 @@ final class ProduceStreamCall {
             unused = 0;
         }
 
-        CompletionStage<ProduceResponse> produce(Admitted admitted) {
+        CompletionStage<ProduceResponse> produce(AdmittedRequest admitted) {
             ProduceRequest request = admitted.request;
             CompletionStage<CompletionStage<ProduceResponse>> started = sent.thenCombine(
                             admitted.turn, (before, turn) -> request)

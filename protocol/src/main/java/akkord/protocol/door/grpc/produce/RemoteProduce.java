@@ -40,7 +40,7 @@ final class RemoteProduce {
     /** The part of {@code request} that goes to {@code partition}, led by {@code leader}. Never fails. */
     CompletableFuture<AppendResult> produce(
             NodeImage leader, ProduceRequest request, ProducePlan plan, int partition, Duration atMost) {
-        PassedBatches passed = new PassedBatches(request, plan, partition, partBytesMax);
+        ForwardedBatches passed = new ForwardedBatches(request, plan, partition, partBytesMax);
         // later than its client is told, only so that it does not take room for ever
         long millis = atMost.plus(slack).toMillis();
         CompletableFuture<AppendResult> answer = passed.answer().orTimeout(millis, TimeUnit.MILLISECONDS);
@@ -48,7 +48,7 @@ final class RemoteProduce {
         return answer.exceptionally(lost -> new NotAppended(refusal(leader, passed, GrpcStatuses.cause(lost))));
     }
 
-    private static Refusal refusal(NodeImage leader, PassedBatches passed, Throwable lost) {
+    private static Refusal refusal(NodeImage leader, ForwardedBatches passed, Throwable lost) {
         if (lost instanceof RefusedException refused) return refused.refusal();
         return new Refusal(
                 ErrorCode.LEADER_NOT_AVAILABLE,

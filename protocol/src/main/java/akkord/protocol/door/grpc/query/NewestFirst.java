@@ -18,18 +18,18 @@ final class NewestFirst {
     /** Answers that have waited for their reader go together, up to so many bytes. */
     private static final long ANSWER_BYTES = 64 << 10;
 
-    private static final Comparator<Timed> LATEST_FIRST =
-            Comparator.comparingLong(Timed::millis).reversed();
+    private static final Comparator<TimedAnswer> LATEST_FIRST =
+            Comparator.comparingLong(TimedAnswer::millis).reversed();
 
     /** @param millis nothing later comes of its partition, unless its records are not in the order of their times */
-    record Timed(long millis, QueryResponse answer) {}
+    record TimedAnswer(long millis, QueryResponse answer) {}
 
     private NewestFirst() {}
 
     static Source<QueryResponse, NotUsed> of(List<Source<QueryResponse, NotUsed>> partitions) {
         if (partitions.size() == 1) return partitions.get(0);
         return merged(partitions)
-                .map(Timed::answer)
+                .map(TimedAnswer::answer)
                 .batchWeighted(
                         ANSWER_BYTES,
                         answer -> (long) answer.getSerializedSize(),
@@ -38,7 +38,7 @@ final class NewestFirst {
                 .map(QueryResponse.Builder::build);
     }
 
-    private static Source<Timed, NotUsed> merged(List<Source<QueryResponse, NotUsed>> partitions) {
+    private static Source<TimedAnswer, NotUsed> merged(List<Source<QueryResponse, NotUsed>> partitions) {
         int count = partitions.size();
         if (count == 1) return partitions.get(0).mapConcat(NewestFirst::timed);
         return merged(partitions.subList(0, count / 2))
@@ -46,14 +46,14 @@ final class NewestFirst {
     }
 
     /** Each record alone, and behind them how far the partition is. */
-    static List<Timed> timed(QueryResponse answer) {
-        List<Timed> all = new ArrayList<>(answer.getRecordsCount() + 1);
+    static List<TimedAnswer> timed(QueryResponse answer) {
+        List<TimedAnswer> all = new ArrayList<>(answer.getRecordsCount() + 1);
         for (FoundRecord record : answer.getRecordsList())
-            all.add(new Timed(
+            all.add(new TimedAnswer(
                     record.getRecord().getTimestampMs(),
                     QueryResponse.newBuilder().addRecords(record).build()));
         for (QueryProgress progress : answer.getProgressList())
-            all.add(new Timed(
+            all.add(new TimedAnswer(
                     // what has ended, or may have anything, is not to wait
                     progress.hasLatestLeftMs() ? progress.getLatestLeftMs() : Long.MAX_VALUE,
                     QueryResponse.newBuilder().addProgress(progress).build()));

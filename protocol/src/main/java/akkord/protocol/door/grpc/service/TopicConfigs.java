@@ -14,10 +14,10 @@ public final class TopicConfigs {
     /** Many topics were deleted when so many are remembered; all are forgotten then and read anew. */
     private static final int REMEMBERED_MAX = 20_000;
 
-    private record Known(Map<String, String> overrides, BrokerSettings node, TopicSettings settings) {}
+    private record CachedSettings(Map<String, String> overrides, BrokerSettings node, TopicSettings settings) {}
 
     private final LiveSettings settings;
-    private final Map<String, Known> byTopic = new ConcurrentHashMap<>();
+    private final Map<String, CachedSettings> byTopic = new ConcurrentHashMap<>();
 
     public TopicConfigs(LiveSettings settings) {
         this.settings = settings;
@@ -25,11 +25,11 @@ public final class TopicConfigs {
 
     public TopicSettings of(TopicImage topic) {
         BrokerSettings node = settings.now();
-        Known known = byTopic.get(topic.name());
+        CachedSettings known = byTopic.get(topic.name());
         if (known != null && known.overrides == topic.config() && known.node == node) return known.settings;
         if (byTopic.size() >= REMEMBERED_MAX) byTopic.clear();
         TopicSettings resolved = TopicConfigSchema.resolve(topic.config(), node);
-        byTopic.put(topic.name(), new Known(topic.config(), node, resolved));
+        byTopic.put(topic.name(), new CachedSettings(topic.config(), node, resolved));
         return resolved;
     }
 }

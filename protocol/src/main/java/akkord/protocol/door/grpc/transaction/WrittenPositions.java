@@ -22,16 +22,16 @@ public final class WrittenPositions {
             Set.of(Status.Code.UNAVAILABLE.value(), Status.Code.DEADLINE_EXCEEDED.value());
 
     /** @param refusal of the first request that was refused since; null: of none */
-    private record Last(
+    private record LastWrite(
             TransactionPosition position, @Nullable Failure refusal) {}
 
     /** By producer: one that goes on to its next transaction needs its last no more. */
-    private final Map<Long, Last> last = new HashMap<>();
+    private final Map<Long, LastWrite> last = new HashMap<>();
 
     /** Where a request begins to write, of which a client has given {@code transaction}. */
     public synchronized TransactionPosition next(Transaction transaction) {
         TransactionPosition given = TransactionPosition.of(transaction);
-        Last before = last.get(given.producerId());
+        LastWrite before = last.get(given.producerId());
         if (before == null || before.position.epoch() != given.epoch()) return given;
         if (before.refusal != null) throw behind(before.refusal, given.transactionalId());
         return before.position;
@@ -46,7 +46,7 @@ public final class WrittenPositions {
     }
 
     public synchronized void written(TransactionPosition behind) {
-        last.put(behind.producerId(), new Last(behind, refusal(behind)));
+        last.put(behind.producerId(), new LastWrite(behind, refusal(behind)));
     }
 
     public synchronized void refused(Transaction transaction, Failure why) {
@@ -56,15 +56,15 @@ public final class WrittenPositions {
         } catch (RefusedException nobodys) {
             return;
         }
-        Last before = last.get(given.producerId());
+        LastWrite before = last.get(given.producerId());
         if (before != null && before.position.epoch() > given.epoch()) return;
         Failure first = refusal(given);
-        last.put(given.producerId(), new Last(given, first == null ? why : first));
+        last.put(given.producerId(), new LastWrite(given, first == null ? why : first));
     }
 
     /** Of the same transaction, before this. */
     private @Nullable Failure refusal(TransactionPosition position) {
-        Last before = last.get(position.producerId());
+        LastWrite before = last.get(position.producerId());
         return before != null && before.position.epoch() == position.epoch() ? before.refusal : null;
     }
 }

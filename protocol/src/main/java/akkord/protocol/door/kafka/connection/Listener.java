@@ -178,18 +178,18 @@ public final class Listener {
         if (memory.partialRequests().isWaitedFor(now, stalledNanos)) dropStalledRequests(now, stalledNanos);
     }
 
-    private record Partial(Connection connection, long bytes, long idleNanos) {}
+    private record PartialRequest(Connection connection, long bytes, long idleNanos) {}
 
     /** Those that nothing has come of for longest, until half of the memory is free; those that wait for it among them. */
     private void dropStalledRequests(long now, long stalledNanos) {
-        List<Partial> longestIdleFirst = connections.stream()
-                .map(connection ->
-                        new Partial(connection, connection.partialRequestBytes(), now - connection.lastActivityNanos()))
+        List<PartialRequest> longestIdleFirst = connections.stream()
+                .map(connection -> new PartialRequest(
+                        connection, connection.partialRequestBytes(), now - connection.lastActivityNanos()))
                 .filter(partial -> partial.bytes() > 0 && partial.idleNanos() > stalledNanos)
-                .sorted(Comparator.comparingLong(Partial::idleNanos).reversed())
+                .sorted(Comparator.comparingLong(PartialRequest::idleNanos).reversed())
                 .toList();
         long toFree = memory.partialRequests().bytesMax() / 2;
-        for (Partial partial : longestIdleFirst) {
+        for (PartialRequest partial : longestIdleFirst) {
             if (toFree <= 0) return;
             toFree -= partial.bytes();
             partial.connection().dropPartialRequest();

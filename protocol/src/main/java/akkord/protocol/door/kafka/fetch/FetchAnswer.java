@@ -24,22 +24,22 @@ final class FetchAnswer {
         this.current = current;
     }
 
-    /** Takes over the slices of {@code pass}, also when it throws. */
-    void send(FetchRound pass) {
+    /** Takes over the slices of {@code round}, also when it throws. */
+    void send(FetchRound round) {
         FetchResponseData response;
         try {
-            response = response(pass);
+            response = response(round);
         } catch (RuntimeException fault) {
-            pass.discard();
+            round.discard();
             throw fault;
         }
-        call.answer(response, pass::discard);
+        call.answer(response, round::discard);
     }
 
-    private FetchResponseData response(FetchRound pass) {
+    private FetchResponseData response(FetchRound round) {
         FetchResponseData response = new FetchResponseData().setSessionId(plan.sessionId());
         FetchSession session = plan.session();
-        for (FetchRound.Read read : pass.reads()) {
+        for (FetchRound.Read read : round.reads()) {
             if (read.found() instanceof Leaders.Found.Leader leader)
                 leader.partition().traffic().fetched(read.data().records().sizeInBytes());
             boolean news = session == null || read.target().isNews(read.data());

@@ -37,8 +37,8 @@ final class FetchHandler implements RequestHandler<FetchRequestData> {
             return;
         }
         FetchTerms terms = FetchTerms.of(request, context.settings().fetchBytesMax());
-        FetchRound pass = new FetchRound(leaders, terms, call::mayUse).run(plan.targets());
-        if (pass.isEnough() || terms.waitMillisMax() == 0 || plan.targets().isEmpty()) answer.send(pass);
-        else WaitingFetch.begin(call, answer, leaders, terms, plan.targets(), pass);
+        FetchRound round = new FetchRound(leaders, terms, call::mayUse).run(plan.targets());
+        if (round.isEnough() || terms.waitMillisMax() == 0 || plan.targets().isEmpty()) answer.send(round);
+        else WaitingFetch.begin(call, answer, leaders, terms, plan.targets(), round);
     }
 }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 final class FetchTarget {
 
     private final PartitionKey key;
-    private final SentOffsets told = new SentOffsets();
+    private final SentOffsets sent = new SentOffsets();
     private FetchPartition wanted;
 
     FetchTarget(PartitionKey key, FetchPartition wanted) {
@@ -31,6 +31,6 @@ final class FetchTarget {
 
     /** Whether an incremental answer must hold {@code data}; remembers it as told if so. */
     boolean isNews(PartitionData data) {
-        return told.isNews(data);
+        return sent.isNews(data);
     }
 }

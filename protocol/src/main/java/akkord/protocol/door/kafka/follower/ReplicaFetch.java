@@ -23,42 +23,42 @@ final class ReplicaFetch {
     private final Call call;
     private final ReplicaSession session;
     private final FetchTerms terms;
-    private final Supplier<ReplicaFetchRound> passes;
+    private final Supplier<ReplicaFetchRound> rounds;
     private final long deadlineNanos;
     private @Nullable PendingFetch growth;
     private @Nullable Future<?> deadline;
     private boolean hurried;
 
-    /** @param passes each reads what is due then */
-    ReplicaFetch(Call call, ReplicaSession session, FetchTerms terms, Supplier<ReplicaFetchRound> passes) {
+    /** @param rounds each reads what is due then */
+    ReplicaFetch(Call call, ReplicaSession session, FetchTerms terms, Supplier<ReplicaFetchRound> rounds) {
         this.call = call;
         this.session = session;
         this.terms = terms;
-        this.passes = passes;
+        this.rounds = rounds;
         this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(terms.waitMillisMax());
     }
 
     void run() {
-        ReplicaFetchRound pass = passes.get();
+        ReplicaFetchRound round = rounds.get();
         try {
-            run(pass);
+            run(round);
         } catch (RuntimeException fault) {
-            pass.discard();
+            round.discard();
             throw fault;
         }
     }
 
-    private void run(ReplicaFetchRound pass) {
-        pass.run();
+    private void run(ReplicaFetchRound round) {
+        round.run();
         long leftNanos = deadlineNanos - System.nanoTime();
-        if (hurried || pass.bytes() >= terms.bytesMin() || pass.isUrgent() || leftNanos <= 0) {
-            answer(pass);
+        if (hurried || round.bytes() >= terms.bytesMin() || round.isUrgent() || leftNanos <= 0) {
+            answer(round);
             return;
         }
-        pass.putBack();
+        round.putBack();
         PendingFetch pending = new PendingFetch(1, this::ready);
-        await(pending, Math.min(leftNanos, pass.throttledNanos()));
-        pass.awaitMoreThan(pending);
+        await(pending, Math.min(leftNanos, round.throttledNanos()));
+        round.awaitMoreThan(pending);
     }
 
     private void await(PendingFetch pending, long leftNanos) {
@@ -105,12 +105,12 @@ final class ReplicaFetch {
         }
     }
 
-    private void answer(ReplicaFetchRound pass) {
-        if (session.isTimeToTellCommitted(System.nanoTime())) pass.addCommitted();
+    private void answer(ReplicaFetchRound round) {
+        if (session.isTimeToTellCommitted(System.nanoTime())) round.addCommitted();
         FetchResponseData response = new FetchResponseData().setSessionId(session.id());
-        for (ReplicaFetchRound.Read read : pass.reads())
+        for (ReplicaFetchRound.Read read : round.reads())
             if (read.target().isNews(read.data()))
                 read.target().key().topicIn(response).partitions().add(read.data());
-        call.answer(response, pass::discard);
+        call.answer(response, round::discard);
     }
 }

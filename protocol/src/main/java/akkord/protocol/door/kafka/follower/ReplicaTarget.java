@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaTarget {
 
     private final PartitionKey key;
-    private final SentOffsets told = new SentOffsets();
+    private final SentOffsets sent = new SentOffsets();
     private FetchPartition wanted;
     private boolean moved = true;
     private @Nullable PendingFetch watch;
@@ -37,7 +37,7 @@ final class ReplicaTarget {
     void update(FetchPartition newer) {
         wanted = newer;
         moved = true;
-        told.followerMoved();
+        sent.followerMoved();
     }
 
     /** Whether the follower has named it since this was last asked: its leader is to hear of that, once. */
@@ -53,7 +53,7 @@ final class ReplicaTarget {
 
     /** Whether the follower does not know yet how far it may believe. */
     boolean isToldLessThan(long highWatermark) {
-        return told.lacks(highWatermark);
+        return sent.lacks(highWatermark);
     }
 
     /**
@@ -61,7 +61,7 @@ final class ReplicaTarget {
      * of it, and would bring it all back as the next leader.
      */
     boolean lacksLogStart(long logStart) {
-        return wanted.logStartOffset() < logStart && told.lacksLogStart(logStart);
+        return wanted.logStartOffset() < logStart && sent.lacksLogStart(logStart);
     }
 
     /** Its partition tells {@code pending} when there is more. */
@@ -87,7 +87,7 @@ final class ReplicaTarget {
     /** Whether an answer must hold {@code data}; remembers it as told if so. */
     boolean isNews(PartitionData data) {
         if (data.records() != null && data.records().sizeInBytes() > 0) givenFrom = wanted.fetchOffset();
-        return told.isNews(data);
+        return sent.isNews(data);
     }
 
     /** The follower is not in sync. */

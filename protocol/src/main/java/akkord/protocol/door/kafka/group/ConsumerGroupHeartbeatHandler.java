@@ -45,7 +45,7 @@ final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGrou
 
     private void ask(Call call, ConsumerGroupHeartbeatRequestData request) {
         ConsumerHeartbeat heartbeat = heartbeat(call, request);
-        HeardMembers.on(call, context.groups())
+        ConnectionMembers.on(call, context.groups())
                 .heartbeat(request.groupId(), heartbeat.memberId(), heartbeat.memberEpoch());
         context.groups()
                 .<GroupReply.ConsumerHeartbeatSeen>ask(

@@ -94,7 +94,7 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
 
     private void ask(Call call, StreamsGroupHeartbeatRequestData request) {
         StreamsHeartbeat heartbeat = heartbeat(call, request);
-        HeardMembers heard = HeardMembers.on(call, context.groups());
+        ConnectionMembers heard = ConnectionMembers.on(call, context.groups());
         if (heartbeat.memberEpoch() < JOINS) heard.left(request.groupId(), heartbeat.memberId());
         else heard.heard(request.groupId(), heartbeat.memberId());
         context.groups()

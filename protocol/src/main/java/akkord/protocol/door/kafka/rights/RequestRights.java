@@ -1,14 +1,14 @@
 package akkord.protocol.door.kafka.rights;
 
-import static akkord.protocol.door.kafka.rights.Needs.allTopics;
-import static akkord.protocol.door.kafka.rights.Needs.cluster;
-import static akkord.protocol.door.kafka.rights.Needs.clusterOr;
-import static akkord.protocol.door.kafka.rights.Needs.each;
-import static akkord.protocol.door.kafka.rights.Needs.eachTopicInHandler;
-import static akkord.protocol.door.kafka.rights.Needs.group;
-import static akkord.protocol.door.kafka.rights.Needs.nothing;
-import static akkord.protocol.door.kafka.rights.Needs.shown;
-import static akkord.protocol.door.kafka.rights.Needs.transaction;
+import static akkord.protocol.door.kafka.rights.BasicGuards.allTopics;
+import static akkord.protocol.door.kafka.rights.BasicGuards.cluster;
+import static akkord.protocol.door.kafka.rights.BasicGuards.clusterOr;
+import static akkord.protocol.door.kafka.rights.BasicGuards.each;
+import static akkord.protocol.door.kafka.rights.BasicGuards.eachTopicInHandler;
+import static akkord.protocol.door.kafka.rights.BasicGuards.group;
+import static akkord.protocol.door.kafka.rights.BasicGuards.nothing;
+import static akkord.protocol.door.kafka.rights.BasicGuards.shown;
+import static akkord.protocol.door.kafka.rights.BasicGuards.transaction;
 import static akkord.protocol.security.Operation.ALTER;
 import static akkord.protocol.security.Operation.ALTER_CONFIGS;
 import static akkord.protocol.security.Operation.CLUSTER_ACTION;

@@ -28,7 +28,7 @@ final class AlterClientQuotasHandler implements RequestHandler<AlterClientQuotas
 
     @Override
     public void handle(Call call, AlterClientQuotasRequestData request) {
-        Outcome.ofEach(
+        EntryOutcome.ofEach(
                         request.entries(),
                         AlterClientQuotasHandler::change,
                         changes -> admin.alterQuotas(changes, request.validateOnly()))
@@ -60,7 +60,7 @@ final class AlterClientQuotasHandler implements RequestHandler<AlterClientQuotas
                         + Arrays.stream(QuotaKind.values()).map(QuotaKind::key).toList());
     }
 
-    private static AlterClientQuotasResponseData.EntryData result(Outcome<EntryData> outcome) {
+    private static AlterClientQuotasResponseData.EntryData result(EntryOutcome<EntryData> outcome) {
         return new AlterClientQuotasResponseData.EntryData()
                 .setErrorCode(outcome.code())
                 .setErrorMessage(outcome.message())

@@ -28,25 +28,29 @@ final class AlterUsersHandler implements RequestHandler<AlterUserScramCredential
 
     @Override
     public void handle(Call call, AlterUserScramCredentialsRequestData request) {
-        Map<String, Asked> byUser = new LinkedHashMap<>();
+        Map<String, RequestedChange> byUser = new LinkedHashMap<>();
         for (ScramCredentialDeletion deletion : request.deletions())
-            byUser.computeIfAbsent(deletion.name(), Asked::new).deletions().add(deletion);
+            byUser.computeIfAbsent(deletion.name(), RequestedChange::new)
+                    .deletions()
+                    .add(deletion);
         for (ScramCredentialUpsertion upsertion : request.upsertions())
-            byUser.computeIfAbsent(upsertion.name(), Asked::new).upsertions().add(upsertion);
-        Outcome.ofEach(List.copyOf(byUser.values()), AlterUsersHandler::change, admin::alterUsers)
+            byUser.computeIfAbsent(upsertion.name(), RequestedChange::new)
+                    .upsertions()
+                    .add(upsertion);
+        EntryOutcome.ofEach(List.copyOf(byUser.values()), AlterUsersHandler::change, admin::alterUsers)
                 .thenApply(outcomes ->
                         outcomes.stream().map(AlterUsersHandler::result).toList())
                 .thenAccept(results -> call.answer(new AlterUserScramCredentialsResponseData().setResults(results)));
     }
 
-    private record Asked(
+    private record RequestedChange(
             String user, List<ScramCredentialUpsertion> upsertions, List<ScramCredentialDeletion> deletions) {
-        Asked(String user) {
+        RequestedChange(String user) {
             this(user, new ArrayList<>(), new ArrayList<>());
         }
     }
 
-    private static UserChange change(Asked asked) {
+    private static UserChange change(RequestedChange asked) {
         return new UserChange(
                 asked.user(),
                 asked.upsertions().stream().map(AlterUsersHandler::credential).toList(),
@@ -68,7 +72,7 @@ final class AlterUsersHandler implements RequestHandler<AlterUserScramCredential
                 ErrorCode.UNSUPPORTED_SASL_MECHANISM, "the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512");
     }
 
-    private static AlterUserScramCredentialsResult result(Outcome<Asked> outcome) {
+    private static AlterUserScramCredentialsResult result(EntryOutcome<RequestedChange> outcome) {
         return new AlterUserScramCredentialsResult()
                 .setUser(outcome.entry().user())
                 .setErrorCode(outcome.code())

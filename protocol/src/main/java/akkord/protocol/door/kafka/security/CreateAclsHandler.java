@@ -17,13 +17,13 @@ final class CreateAclsHandler implements RequestHandler<CreateAclsRequestData> {
 
     @Override
     public void handle(Call call, CreateAclsRequestData request) {
-        Outcome.ofEach(request.creations(), WireAcls::acl, admin::createAcls)
+        EntryOutcome.ofEach(request.creations(), WireAcls::acl, admin::createAcls)
                 .thenApply(outcomes ->
                         outcomes.stream().map(CreateAclsHandler::result).toList())
                 .thenAccept(results -> call.answer(new CreateAclsResponseData().setResults(results)));
     }
 
-    private static AclCreationResult result(Outcome<?> outcome) {
+    private static AclCreationResult result(EntryOutcome<?> outcome) {
         return new AclCreationResult().setErrorCode(outcome.code()).setErrorMessage(outcome.message());
     }
 }

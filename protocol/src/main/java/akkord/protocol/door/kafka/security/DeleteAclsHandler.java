@@ -20,13 +20,13 @@ final class DeleteAclsHandler implements RequestHandler<DeleteAclsRequestData> {
 
     @Override
     public void handle(Call call, DeleteAclsRequestData request) {
-        Outcome.ofEach(request.filters(), WireAcls::filter, admin::deleteAcls)
+        EntryOutcome.ofEach(request.filters(), WireAcls::filter, admin::deleteAcls)
                 .thenApply(outcomes ->
                         outcomes.stream().map(DeleteAclsHandler::result).toList())
                 .thenAccept(results -> call.answer(new DeleteAclsResponseData().setFilterResults(results)));
     }
 
-    private static DeleteAclsFilterResult result(Outcome<?> outcome) {
+    private static DeleteAclsFilterResult result(EntryOutcome<?> outcome) {
         return new DeleteAclsFilterResult()
                 .setErrorCode(outcome.code())
                 .setErrorMessage(outcome.message())

@@ -79,10 +79,10 @@ final class DeleteShareGroupOffsetsHandler implements RequestHandler<DeleteShare
             } else if (places.put(partitions.topic(), place) == null) going.add(partitions);
         }
         if (going.isEmpty()) return CompletableFuture.completedFuture(response);
-        return offsets.forget(request.groupId(), going).thenApply(changed -> told(response, places, changed));
+        return offsets.forget(request.groupId(), going).thenApply(changed -> withOutcomes(response, places, changed));
     }
 
-    private static DeleteShareGroupOffsetsResponseData told(
+    private static DeleteShareGroupOffsetsResponseData withOutcomes(
             DeleteShareGroupOffsetsResponseData response,
             Map<TopicId, DeleteShareGroupOffsetsResponseTopic> places,
             Changed changed) {

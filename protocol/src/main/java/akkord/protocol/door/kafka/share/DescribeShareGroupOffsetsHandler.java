@@ -91,10 +91,10 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
         for (TopicIdPartitions each : known.partitions()) {
             TopicImage topic = image.topic(each.topic()).orElse(null);
             if (topic == null) continue;
-            DescribeShareGroupOffsetsResponseTopic told = topic(topic.name(), topic.id());
+            DescribeShareGroupOffsetsResponseTopic described = topic(topic.name(), topic.id());
             for (int partition : each.partitions())
-                told.partitions().add(place(new TopicIdPartition(topic.id(), partition), places));
-            answer.topics().add(told);
+                described.partitions().add(place(new TopicIdPartition(topic.id(), partition), places));
+            answer.topics().add(described);
         }
     }
 
@@ -104,14 +104,14 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
             Set<TopicIdPartition> kept,
             Map<TopicIdPartition, DescribeShareGroupOffsetsResponsePartition> places) {
         TopicImage topic = image.topic(asked.topicName()).orElse(null);
-        DescribeShareGroupOffsetsResponseTopic told =
+        DescribeShareGroupOffsetsResponseTopic described =
                 topic(asked.topicName(), topic == null ? TopicId.ZERO : topic.id());
         for (int partition : asked.partitions()) {
             TopicIdPartition named = topic == null ? null : new TopicIdPartition(topic.id(), partition);
-            if (named != null && kept.contains(named)) told.partitions().add(place(named, places));
-            else told.partitions().add(notRead(partition, topic));
+            if (named != null && kept.contains(named)) described.partitions().add(place(named, places));
+            else described.partitions().add(notRead(partition, topic));
         }
-        return told;
+        return described;
     }
 
     private static DescribeShareGroupOffsetsResponseTopic topic(String name, TopicId id) {

@@ -56,53 +56,53 @@ final class ShareFetch {
 
     void begin() {
         call.onHurry(this::hurry);
-        pass();
+        readRound();
     }
 
-    private ShareFetchRound newPass() {
+    private ShareFetchRound newRound() {
         return new ShareFetchRound(call, reader, session, terms, targets);
     }
 
-    private void pass() {
-        ShareFetchRound pass = newPass();
-        pass.run(() -> passed(pass));
+    private void readRound() {
+        ShareFetchRound round = newRound();
+        round.run(() -> onRound(round));
     }
 
-    private void passed(ShareFetchRound pass) {
+    private void onRound(ShareFetchRound round) {
         try {
-            if (isEnough(pass) || wait.isOver()) onDone.accept(pass);
-            else await(pass);
+            if (isEnough(round) || wait.isOver()) onDone.accept(round);
+            else await(round);
         } catch (RuntimeException fault) {
             LOG.error("a share fetch could not be answered", fault);
-            pass.discard();
+            round.discard();
             call.answer(new ShareFetchResponseData().setErrorCode(Errors.UNKNOWN_SERVER_ERROR.code()));
         }
     }
 
-    private boolean isEnough(ShareFetchRound pass) {
+    private boolean isEnough(ShareFetchRound round) {
         return targets.isEmpty()
                 || session.isClosed()
-                || pass.hasFailed()
-                || pass.isFull()
-                || pass.isCutShort()
-                || pass.bytes() >= terms.bytes().bytesMin();
+                || round.hasFailed()
+                || round.isFull()
+                || round.isCutShort()
+                || round.bytes() >= terms.bytes().bytesMin();
     }
 
-    private void await(ShareFetchRound pass) {
-        gaveBack = pass.bytes() > 0;
-        pass.discard();
+    private void await(ShareFetchRound round) {
+        gaveBack = round.bytes() > 0;
+        round.discard();
         call.releaseBytes();
-        wait.forMore(terms.bytes().bytesMin() - pass.bytes(), more -> await(pass, more), this::readAgain);
+        wait.forMore(terms.bytes().bytesMin() - round.bytes(), more -> await(round, more), this::readAgain);
     }
 
-    private void await(ShareFetchRound pass, PendingFetch more) {
-        for (ShareFetchRound.Asked asked : pass.led()) terms.bytes().await(more, asked.leader());
+    private void await(ShareFetchRound round, PendingFetch more) {
+        for (ShareFetchRound.KeeperRequest asked : round.led()) terms.bytes().await(more, asked.leader());
         // What was given back is available, and not enough.
-        pass.nothing().forEach(this::awaitAvailable);
+        round.nothing().forEach(this::awaitAvailable);
     }
 
     /** Its keeper is told once; it does not matter in which of its waits the fetch hears of it. */
-    private void awaitAvailable(ShareFetchRound.Asked asked) {
+    private void awaitAvailable(ShareFetchRound.KeeperRequest asked) {
         if (!awaited.add(asked.key())) return;
         reader.shares()
                 .awaitAvailable(asked.share(), asked.readable(), Duration.ofNanos(wait.leftNanos()))
@@ -121,7 +121,7 @@ final class ShareFetch {
 
     /** What has come up to the end of its time would have been told. */
     private void readAgain() {
-        if (hurried || (wait.isOver() && !gaveBack)) passed(newPass());
-        else pass();
+        if (hurried || (wait.isOver() && !gaveBack)) onRound(newRound());
+        else readRound();
     }
 }

@@ -25,18 +25,18 @@ final class ShareFetchAnswer {
         response.setAcquisitionLockTimeoutMs(lockMillis);
     }
 
-    /** Takes over what {@code pass} holds, also when it throws. */
-    void send(ShareFetchRound pass, Map<PartitionKey, ShareAcknowledging.Outcome> acknowledged) {
+    /** Takes over what {@code round} holds, also when it throws. */
+    void send(ShareFetchRound round, Map<PartitionKey, ShareAcknowledging.Outcome> acknowledged) {
         try {
-            if (pass.isBroken()) response.setErrorCode(Errors.UNKNOWN_SERVER_ERROR.code());
-            if (pass.lockMillis() > 0) response.setAcquisitionLockTimeoutMs(pass.lockMillis());
-            for (ShareFetchRound.Read read : pass.reads()) add(read.key(), read.data());
+            if (round.isBroken()) response.setErrorCode(Errors.UNKNOWN_SERVER_ERROR.code());
+            if (round.lockMillis() > 0) response.setAcquisitionLockTimeoutMs(round.lockMillis());
+            for (ShareFetchRound.Read read : round.reads()) add(read.key(), read.data());
             acknowledged.forEach(this::add);
         } catch (RuntimeException fault) {
-            pass.discard();
+            round.discard();
             throw fault;
         }
-        call.answer(response, pass::discard);
+        call.answer(response, round::discard);
     }
 
     private void add(PartitionKey key, PartitionData data) {

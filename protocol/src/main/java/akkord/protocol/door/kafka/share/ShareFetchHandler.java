@@ -91,10 +91,10 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
         boolean ends = request.shareSessionEpoch() == ShareFetchPlan.EPOCH_FINAL;
         // a member that asks for no bytes only acknowledges
         List<PartitionKey> targets = request.isRenewAck() || request.maxBytes() <= 0 ? List.of() : plan.targets();
-        new ShareFetch(call, door.reader(), session, terms, targets, pass -> acknowledged
+        new ShareFetch(call, door.reader(), session, terms, targets, round -> acknowledged
                         .thenAccept(outcomes -> {
                             if (ends) door.endings().end(session);
-                            new ShareFetchAnswer(call, door.current(), settings.lockMillis()).send(pass, outcomes);
+                            new ShareFetchAnswer(call, door.current(), settings.lockMillis()).send(round, outcomes);
                         })
                         .whenComplete((sent, fault) -> orFail(call, fault)))
                 .begin();

@@ -44,8 +44,8 @@ final class ShareFetchRound {
     private final ShareTerms terms;
     private final Deque<PartitionKey> targets;
     private final List<Read> reads = new ArrayList<>();
-    private final List<Asked> led = new ArrayList<>();
-    private final List<Asked> nothing = new ArrayList<>();
+    private final List<KeeperRequest> led = new ArrayList<>();
+    private final List<KeeperRequest> nothing = new ArrayList<>();
     private int passedOver;
     private int wave = 1;
     private long records;
@@ -59,7 +59,7 @@ final class ShareFetchRound {
     record Read(PartitionKey key, ShareKey share, PartitionData data) {}
 
     /** A keeper that was asked, and what its leader could show then. */
-    record Asked(
+    record KeeperRequest(
             PartitionKey key,
             ShareKey share,
             Leaders.Found.Leader leader,
@@ -88,7 +88,7 @@ final class ShareFetchRound {
         if (!waits) onDone.run();
     }
 
-    private void fail(RuntimeException fault, List<Asked> untaken) {
+    private void fail(RuntimeException fault, List<KeeperRequest> untaken) {
         LOG.error("a share fetch of {} could not be carried out", session.member(), fault);
         broken = true;
         untaken.forEach(this::giveBack);
@@ -112,9 +112,9 @@ final class ShareFetchRound {
 
     /** False when all has been said at once: so many partitions that are led elsewhere must not become so many calls. */
     private boolean wave(Runnable onDone) {
-        List<Asked> asked = askNext();
+        List<KeeperRequest> asked = askNext();
         CompletableFuture<Void> all =
-                CompletableFuture.allOf(asked.stream().map(Asked::reply).toArray(CompletableFuture[]::new));
+                CompletableFuture.allOf(asked.stream().map(KeeperRequest::reply).toArray(CompletableFuture[]::new));
         if (all.isDone()) return take(asked, onDone);
         all.whenComplete((done, failure) -> inEventLoop(asked, () -> {
             if (!take(asked, onDone)) run(onDone);
@@ -122,20 +122,20 @@ final class ShareFetchRound {
         return true;
     }
 
-    private List<Asked> askNext() {
+    private List<KeeperRequest> askNext() {
         int count = (int) Math.min(Math.min(wave, terms.recordsMax() - records), targets.size());
         int recordsEach = (int) ((terms.recordsMax() - records) / count);
-        List<Asked> asked = new ArrayList<>();
+        List<KeeperRequest> asked = new ArrayList<>();
         while (asked.size() < count && !targets.isEmpty()) ask(targets.remove(), recordsEach, asked);
         wave = Math.min(2 * wave, ASKED_AT_ONCE_MAX);
         return asked;
     }
 
     /** Whether there is more to come of what was asked. */
-    private boolean take(List<Asked> asked, Runnable onDone) {
+    private boolean take(List<KeeperRequest> asked, Runnable onDone) {
         List<Rest> rests = new ArrayList<>();
         try {
-            for (Asked each : asked) take(each, rests);
+            for (KeeperRequest each : asked) take(each, rests);
         } catch (RuntimeException fault) {
             fail(fault, asked);
             return false;
@@ -156,7 +156,7 @@ final class ShareFetchRound {
                 }));
     }
 
-    private void ask(PartitionKey key, int recordsMax, List<Asked> asked) {
+    private void ask(PartitionKey key, int recordsMax, List<KeeperRequest> asked) {
         Leaders.Found found = reader.leaders().find(key, Leaders.ANY_EPOCH, call::mayUse);
         if (found instanceof Leaders.Found.Refused refused) refuse(key, refused.why(), null);
         if (!(found instanceof Leaders.Found.Leader leader)) return;
@@ -165,13 +165,13 @@ final class ShareFetchRound {
         ReadableLog readable =
                 new ReadableLog(view.logStartOffset(), terms.bytes().readableEnd(view), view.leaderEpoch());
         CompletableFuture<Acquired> reply = reader.acquire(session.member(), share, leader, readable, recordsMax);
-        Asked here = new Asked(key, share, leader, readable, reply);
+        KeeperRequest here = new KeeperRequest(key, share, leader, readable, reply);
         asked.add(here);
         if (passedOver > 0) led.removeIf(before -> before.key().equals(key));
         led.add(here);
     }
 
-    private void inEventLoop(List<Asked> asked, Runnable action) {
+    private void inEventLoop(List<KeeperRequest> asked, Runnable action) {
         if (call.eventLoop().inEventLoop()) {
             action.run();
             return;
@@ -180,17 +180,17 @@ final class ShareFetchRound {
             call.eventLoop().execute(action);
         } catch (RejectedExecutionException stopped) {
             // The door is closed and its connections with it: nobody waits for these records.
-            for (Asked each : asked) giveBack(each);
+            for (KeeperRequest each : asked) giveBack(each);
             call.hangUp("the node stops");
         }
     }
 
-    private void giveBack(Asked asked) {
+    private void giveBack(KeeperRequest asked) {
         if (asked.reply().isCompletedExceptionally()) return;
         reader.giveBackAll(session.member(), asked.share(), asked.reply().join().ranges());
     }
 
-    private void take(Asked asked, List<Rest> rests) {
+    private void take(KeeperRequest asked, List<Rest> rests) {
         if (asked.reply().isCompletedExceptionally()) {
             // Its keeper moves, or its node is gone: there will be one again.
             nothing.add(asked);
@@ -204,14 +204,14 @@ final class ShareFetchRound {
         else read(asked, acquired, rests);
     }
 
-    private void refuse(Asked asked, Acquired acquired) {
+    private void refuse(KeeperRequest asked, Acquired acquired) {
         Errors error = Errors.forCode(
                 acquired.why() == null ? 0 : acquired.why().code().number());
         if (ShareReader.passes(error)) nothing.add(asked);
         else refuse(asked.key(), Errors.UNKNOWN_SERVER_ERROR, String.valueOf(acquired.why()));
     }
 
-    private void read(Asked asked, Acquired acquired, List<Rest> rests) {
+    private void read(KeeperRequest asked, Acquired acquired, List<Rest> rests) {
         int room = (int) Math.min(Integer.MAX_VALUE, Math.max(0, terms.bytes().bytesMax() - bytes));
         ShareReader.Outcome outcome = reader.read(
                 session.member(),
@@ -267,12 +267,12 @@ final class ShareFetchRound {
     }
 
     /** Those that this node leads. */
-    List<Asked> led() {
+    List<KeeperRequest> led() {
         return led;
     }
 
     /** Of these, those that had nothing for the member, or could not say. */
-    List<Asked> nothing() {
+    List<KeeperRequest> nothing() {
         return nothing;
     }
 

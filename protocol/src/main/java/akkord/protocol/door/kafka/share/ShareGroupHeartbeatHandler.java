@@ -2,8 +2,8 @@ package akkord.protocol.door.kafka.share;
 
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
+import akkord.protocol.door.kafka.group.ConnectionMembers;
 import akkord.protocol.door.kafka.group.Coordinators;
-import akkord.protocol.door.kafka.group.HeardMembers;
 import akkord.protocol.door.kafka.handler.Ids;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupReply;
@@ -57,7 +57,7 @@ final class ShareGroupHeartbeatHandler implements RequestHandler<ShareGroupHeart
                 call.clientId() == null ? "" : call.clientId(),
                 call.clientAddress().toString(),
                 request.subscribedTopicNames());
-        HeardMembers.on(call, context.groups())
+        ConnectionMembers.on(call, context.groups())
                 .heartbeat(request.groupId(), heartbeat.memberId(), heartbeat.memberEpoch());
         context.groups()
                 .<GroupReply.ConsumerHeartbeatSeen>ask(

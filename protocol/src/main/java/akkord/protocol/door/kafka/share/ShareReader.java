@@ -97,7 +97,7 @@ final class ShareReader {
     /** Reads what was acquired; what cannot be delivered is given back or, where there is nothing, done with. */
     Outcome read(
             ShareMember member,
-            ShareFetchRound.Asked asked,
+            ShareFetchRound.KeeperRequest asked,
             List<AcquiredRange> ranges,
             int room,
             boolean atLeastOneBatch,

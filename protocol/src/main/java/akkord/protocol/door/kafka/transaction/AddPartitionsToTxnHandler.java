@@ -45,7 +45,7 @@ final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToT
     }
 
     /** A partition that is named, and the place of what becomes of it. */
-    private record Named(@Nullable TopicIdPartition partition, AddPartitionsToTxnPartitionResult slot) {}
+    private record RequestedPartition(@Nullable TopicIdPartition partition, AddPartitionsToTxnPartitionResult slot) {}
 
     @Override
     public void handle(Call call, AddPartitionsToTxnRequestData request) {
@@ -70,7 +70,7 @@ final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToT
     /** Never fails. */
     private CompletionStage<AddPartitionsToTxnResult> add(AddPartitionsToTxnTransaction asked, int version) {
         AddPartitionsToTxnResult result = new AddPartitionsToTxnResult().setTransactionalId(asked.transactionalId());
-        List<Named> named = named(asked, result);
+        List<RequestedPartition> named = named(asked, result);
         if (named.stream().anyMatch(each -> each.partition() == null)) {
             fill(
                     named,
@@ -91,9 +91,9 @@ final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToT
                 });
     }
 
-    private List<Named> named(AddPartitionsToTxnTransaction asked, AddPartitionsToTxnResult result) {
+    private List<RequestedPartition> named(AddPartitionsToTxnTransaction asked, AddPartitionsToTxnResult result) {
         MetadataImage image = context.metadata().image();
-        List<Named> named = new ArrayList<>();
+        List<RequestedPartition> named = new ArrayList<>();
         for (AddPartitionsToTxnTopic topic : asked.topics()) {
             AddPartitionsToTxnTopicResult slots = new AddPartitionsToTxnTopicResult().setName(topic.name());
             result.topicResults().add(slots);
@@ -102,7 +102,7 @@ final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToT
                 AddPartitionsToTxnPartitionResult slot =
                         new AddPartitionsToTxnPartitionResult().setPartitionIndex(number);
                 slots.resultsByPartition().add(slot);
-                named.add(new Named(find(known, number), slot));
+                named.add(new RequestedPartition(find(known, number), slot));
             }
         }
         return named;
@@ -114,14 +114,14 @@ final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToT
                 : new TopicIdPartition(topic.id(), number);
     }
 
-    private static void fill(List<Named> named, Function<@Nullable TopicIdPartition, Errors> outcome) {
-        for (Named each : named)
+    private static void fill(List<RequestedPartition> named, Function<@Nullable TopicIdPartition, Errors> outcome) {
+        for (RequestedPartition each : named)
             each.slot().setPartitionErrorCode(outcome.apply(each.partition()).code());
     }
 
-    private CompletionStage<Joined> ask(AddPartitionsToTxnTransaction asked, List<Named> named) {
+    private CompletionStage<Joined> ask(AddPartitionsToTxnTransaction asked, List<RequestedPartition> named) {
         List<TopicIdPartition> partitions = new ArrayList<>();
-        for (Named each : named) if (each.partition() != null) partitions.add(each.partition());
+        for (RequestedPartition each : named) if (each.partition() != null) partitions.add(each.partition());
         TransactionRequest.AddPartitions add = new TransactionRequest.AddPartitions(
                 asked.producerId(), asked.producerEpoch(), partitions, asked.verifyOnly());
         return context.transactions()

@@ -110,13 +110,13 @@ class OpenTransactionTest {
 
     @Test
     void itBeginsBehindTheTransactionAndIsAMemberUntilThen() throws Exception {
-        member.tell(new MemberMessage.Said(
+        member.tell(new MemberMessage.ClientRequest(
                 ConsumeRequest.newBuilder()
                         .setJoin(JoinConsumers.newBuilder().setGroup("g").addTopics("t"))
                         .build(),
                 new CompletableFuture<Done>()));
         CompletableFuture<Optional<ConsumeResponse>> told = new CompletableFuture<>();
-        member.tell(new MemberMessage.Next(told));
+        member.tell(new MemberMessage.Demand(told));
         awaitAsked("FetchOffsets", 3);
         awaitAsked("Heartbeat", 3);
         assertThat(told).isNotDone();

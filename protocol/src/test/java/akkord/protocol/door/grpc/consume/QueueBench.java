@@ -103,13 +103,13 @@ final class QueueBench implements GroupAccess, ShareAccess, Fetch, MetadataCache
     }
 
     void say(ConsumeRequest request) {
-        tell(new MemberMessage.Said(request, new CompletableFuture<Done>()));
+        tell(new MemberMessage.ClientRequest(request, new CompletableFuture<Done>()));
     }
 
     /** The client has room; completes with what it is told. */
     CompletableFuture<Optional<ConsumeResponse>> next() {
         CompletableFuture<Optional<ConsumeResponse>> answer = new CompletableFuture<>();
-        tell(new MemberMessage.Next(answer));
+        tell(new MemberMessage.Demand(answer));
         return answer;
     }
 

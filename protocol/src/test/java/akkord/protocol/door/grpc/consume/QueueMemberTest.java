@@ -253,7 +253,7 @@ class QueueMemberTest {
         bench.toRead.add(Optional.of(QueueBench.read(2, 0, 1)));
         joined(join());
         assertThat(offsets(bench.next())).hasSize(2);
-        bench.tell(MemberMessage.Own.OVER);
+        bench.tell(MemberMessage.StreamEnd.OVER);
         assertThat(bench.beats).extracting(beat -> beat.memberEpoch()).containsExactly(0, -1);
         assertThat(bench.told(ReleaseAll.class))
                 .extracting(ReleaseAll::memberId)

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * Reads the records that dead letters are about, for one copy, from wherever the partition is led. Where there is none
  * (any more), since retention or compaction has removed it, its letter goes without.
  */
-final class Originals {
+final class OriginalRecords {
 
     /** Letters so many offsets apart are likely to lie in one batch. */
     private static final int NEAR = 1_000;
@@ -50,7 +50,7 @@ final class Originals {
         }
     }
 
-    private Originals(Fetch fetch, TopicPartition source, List<DeadLetter> letters, int bytesMax) {
+    private OriginalRecords(Fetch fetch, TopicPartition source, List<DeadLetter> letters, int bytesMax) {
         this.fetch = fetch;
         this.source = source;
         this.letters = letters;
@@ -60,7 +60,7 @@ final class Originals {
 
     /** Fails when the partition cannot be read now. @param bytesMax ends behind the record that reaches it */
     static CompletionStage<Found> read(Fetch fetch, TopicPartition source, List<DeadLetter> letters, int bytesMax) {
-        Originals originals = new Originals(fetch, source, letters, bytesMax);
+        OriginalRecords originals = new OriginalRecords(fetch, source, letters, bytesMax);
         return originals.ask(LATEST, 1).thenCompose(end -> {
             originals.logStart = end.getLogStartOffset();
             return originals.readOn();

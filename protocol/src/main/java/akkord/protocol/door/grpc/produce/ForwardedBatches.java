@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What of a client's request goes to one partition that another node leads. Any thread. */
-final class PassedBatches {
+final class ForwardedBatches {
 
     private static final long UNKNOWN = -1;
 
@@ -32,7 +32,7 @@ final class PassedBatches {
     private volatile long number;
 
     /** @param partBytesMax how much of it one message may carry */
-    PassedBatches(ProduceRequest request, ProducePlan plan, int partition, int partBytesMax) {
+    ForwardedBatches(ProduceRequest request, ProducePlan plan, int partition, int partBytesMax) {
         this.request = request;
         this.plan = plan;
         this.partition = new TopicPartition(request.getTopic(), partition);

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The words that the rows of {@link RequestRights} are written in. */
-final class Needs {
-    private Needs() {}
+final class BasicGuards {
+    private BasicGuards() {}
 
     static <Q> Guard<Q> nothing() {
         return (inspection, request) -> {};

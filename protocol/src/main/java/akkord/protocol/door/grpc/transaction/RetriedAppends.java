@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * What one call writes in transactions. It can be written again without doubling anything, so that clients see nothing of a
  * leader that changes; and to each partition it goes in the order of the call. Any thread.
  */
-public final class PersistentAppends {
+public final class RetriedAppends {
 
     /** What passes: others lead or coordinate soon. */
     private static final Set<ErrorCode> FOR_A_MOMENT = EnumSet.of(
@@ -38,7 +38,7 @@ public final class PersistentAppends {
     private final Map<TopicPartition, CompletableFuture<AppendResult>> last = new HashMap<>();
 
     /** @param pause before a write is tried again */
-    public PersistentAppends(Duration pause) {
+    public RetriedAppends(Duration pause) {
         this.pause = pause;
     }
 

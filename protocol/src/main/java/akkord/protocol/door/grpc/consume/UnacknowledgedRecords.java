@@ -7,15 +7,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** What a member was given and has said nothing of yet, so that it is not given more than it can do. One thread. */
-final class Unacknowledged {
+final class UnacknowledgedRecords {
 
     private final int recordsMax;
     private final LongSupplier clock;
-    private final List<Given> all = new ArrayList<>();
+    private final List<LockedRange> all = new ArrayList<>();
     private long records;
 
     /** Records that were given together; behind {@code untilMillis} they are not the member's any more. */
-    private static final class Given {
+    private static final class LockedRange {
         final ShareKey key;
         final long first;
         final long last;
@@ -23,7 +23,7 @@ final class Unacknowledged {
         long left;
         long untilMillis;
 
-        Given(ShareKey key, long first, long last, int lockMillis, long nowMillis) {
+        LockedRange(ShareKey key, long first, long last, int lockMillis, long nowMillis) {
             this.key = key;
             this.first = first;
             this.last = last;
@@ -33,23 +33,23 @@ final class Unacknowledged {
         }
     }
 
-    Unacknowledged(int recordsMax) {
+    UnacknowledgedRecords(int recordsMax) {
         this(recordsMax, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /** @param clock milliseconds; never goes back */
-    Unacknowledged(int recordsMax, LongSupplier clock) {
+    UnacknowledgedRecords(int recordsMax, LongSupplier clock) {
         this.recordsMax = recordsMax;
         this.clock = clock;
     }
 
     void add(ShareKey key, long first, long last, int lockMillis) {
-        all.add(new Given(key, first, last, lockMillis, clock.getAsLong()));
+        all.add(new LockedRange(key, first, last, lockMillis, clock.getAsLong()));
         records += last - first + 1;
     }
 
     void done(ShareKey key, long first, long last) {
-        for (Given each : all) {
+        for (LockedRange each : all) {
             long overlap = overlap(each, key, first, last);
             records -= overlap;
             each.left -= overlap;
@@ -60,10 +60,10 @@ final class Unacknowledged {
     /** What was given together ends together: some of it may be over before. */
     void renewed(ShareKey key, long first, long last) {
         long now = clock.getAsLong();
-        for (Given each : all) if (overlap(each, key, first, last) > 0) each.untilMillis = now + each.lockMillis;
+        for (LockedRange each : all) if (overlap(each, key, first, last) > 0) each.untilMillis = now + each.lockMillis;
     }
 
-    private static long overlap(Given given, ShareKey key, long first, long last) {
+    private static long overlap(LockedRange given, ShareKey key, long first, long last) {
         if (!given.key.equals(key)) return 0;
         long both = Math.min(given.last, last) - Math.max(given.first, first) + 1;
         return Math.min(given.left, Math.max(0, both));

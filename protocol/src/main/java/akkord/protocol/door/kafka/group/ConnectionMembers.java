@@ -18,31 +18,32 @@ import java.util.Set;
  * is for them to say: the member may be heard of on another connection by now. A proxy's connection may carry many: of
  * those beyond a bound nothing is remembered, and their sessions count. Event loop only.
  */
-public final class HeardMembers {
+public final class ConnectionMembers {
 
     static final int MEMBERS_MAX = 1_000;
 
     /** Of a group's name and a member's id together; those of Kafka's clients have some hundred. */
     private static final int NAME_CHARS_MAX = 1_000;
 
-    private static final AttributeKey<HeardMembers> OF_CONNECTION = AttributeKey.valueOf(HeardMembers.class, "heard");
+    private static final AttributeKey<ConnectionMembers> OF_CONNECTION =
+            AttributeKey.valueOf(ConnectionMembers.class, "heard");
 
-    private record Heard(String group, String member) {}
+    private record GroupMember(String group, String member) {}
 
     private final GroupAccess groups;
-    private final Set<Heard> heard = new LinkedHashSet<>();
-    private Heard last = new Heard("", "");
+    private final Set<GroupMember> heard = new LinkedHashSet<>();
+    private GroupMember last = new GroupMember("", "");
 
-    private HeardMembers(GroupAccess groups) {
+    private ConnectionMembers(GroupAccess groups) {
         this.groups = groups;
     }
 
     /** Of the call's connection. */
-    public static HeardMembers on(Call call, GroupAccess groups) {
-        Attribute<HeardMembers> attribute = call.ofConnection().attr(OF_CONNECTION);
-        HeardMembers known = attribute.get();
+    public static ConnectionMembers on(Call call, GroupAccess groups) {
+        Attribute<ConnectionMembers> attribute = call.ofConnection().attr(OF_CONNECTION);
+        ConnectionMembers known = attribute.get();
         if (known != null) return known;
-        HeardMembers fresh = new HeardMembers(groups);
+        ConnectionMembers fresh = new ConnectionMembers(groups);
         attribute.set(fresh);
         call.onClientClosed(fresh::tell);
         return fresh;
@@ -58,19 +59,19 @@ public final class HeardMembers {
     void heard(String group, String member) {
         if (last.member().equals(member) && last.group().equals(group)) return;
         if (group.length() + member.length() > NAME_CHARS_MAX) return;
-        last = new Heard(group, member);
+        last = new GroupMember(group, member);
         if (heard.size() < MEMBERS_MAX) heard.add(last);
     }
 
     /** Its connection may close now. */
     void left(String group, String member) {
-        heard.remove(new Heard(group, member));
-        last = new Heard("", "");
+        heard.remove(new GroupMember(group, member));
+        last = new GroupMember("", "");
     }
 
     private void tell() {
         Map<String, List<String>> byGroup = new HashMap<>();
-        for (Heard each : heard)
+        for (GroupMember each : heard)
             byGroup.computeIfAbsent(each.group(), group -> new ArrayList<>()).add(each.member());
         byGroup.forEach((group, members) -> groups.tell(group, new GroupCommand.ConnectionClosed(members)));
     }

@@ -8,13 +8,13 @@ import akkord.protocol.share.ShareKey;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class UnacknowledgedTest {
+class UnacknowledgedRecordsTest {
 
     private static final ShareKey KEY = key(0);
     private static final ShareKey OTHER = key(1);
 
     private final AtomicLong now = new AtomicLong(1_000);
-    private final Unacknowledged given = new Unacknowledged(10, now::get);
+    private final UnacknowledgedRecords given = new UnacknowledgedRecords(10, now::get);
 
     private static ShareKey key(int partition) {
         return new ShareKey("g", new TopicIdPartition(TopicId.ZERO, partition));

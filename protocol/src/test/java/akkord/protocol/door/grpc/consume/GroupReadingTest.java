@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** Where a member stands when the topic that it reads is deleted and made anew. */
-class ReadingTest {
+class GroupReadingTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
     private static final TopicId FORMER = new TopicId(1, 1);
@@ -31,7 +31,7 @@ class ReadingTest {
     private static final Start LATEST =
             Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
 
-    private final Reading reading = new Reading(new Ends(), LATEST, 0, false);
+    private final GroupReading reading = new GroupReading(new Ends(), LATEST, 0, false);
 
     private static MetadataImage image(TopicId id) {
         TopicImage topic =

@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the keepers what a member says of the records it has. Its actor only. */
-final class Acknowledging {
+final class QueueAcknowledgements {
 
     static final String UNANSWERED = "no keeper of the records has answered: they may or may not be acknowledged";
     private static final String DONE = "";
@@ -28,9 +28,9 @@ final class Acknowledging {
     private final ShareAccess shares;
     private final String memberId;
     private final QueueReading reading;
-    private final Unacknowledged given;
+    private final UnacknowledgedRecords given;
 
-    Acknowledging(ShareAccess shares, String memberId, QueueReading reading, Unacknowledged given) {
+    QueueAcknowledgements(ShareAccess shares, String memberId, QueueReading reading, UnacknowledgedRecords given) {
         this.shares = shares;
         this.memberId = memberId;
         this.reading = reading;
@@ -80,7 +80,8 @@ final class Acknowledging {
             TopicPartition partition, List<AcknowledgedRange> ranges, Executor here) {
         ShareKey key = reading.key(partition);
         if (key == null) return CompletableFuture.completedFuture(DONE);
-        List<AckBatch> batches = ranges.stream().map(Acknowledging::batch).toList();
+        List<AckBatch> batches =
+                ranges.stream().map(QueueAcknowledgements::batch).toList();
         return shares.<Acknowledged>ask(key, replyTo -> new Acknowledge(memberId, batches, replyTo))
                 .handleAsync(
                         (acknowledged, failure) -> {

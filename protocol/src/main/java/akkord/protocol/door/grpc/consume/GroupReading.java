@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The partitions a member has, where it stands in each, and the fetch that is open over them. Changed by its actor only. */
-final class Reading {
+final class GroupReading {
 
     private static final long NOT_KNOWN = -1;
 
@@ -50,11 +50,11 @@ final class Reading {
     private final Map<String, TopicId> topics = new HashMap<>();
 
     private Set<String> read = Set.of();
-    private final Unreadable unreadable = new Unreadable();
+    private final UnreadablePartitions unreadable = new UnreadablePartitions();
     private @Nullable SinkQueueWithCancel<FetchResponse> open;
 
     /** @param start in partitions of which nothing is committed @param uncommitted as in a fetch */
-    Reading(Fetch fetch, Start start, int maxBytes, boolean uncommitted) {
+    GroupReading(Fetch fetch, Start start, int maxBytes, boolean uncommitted) {
         this.fetch = fetch;
         this.start = start.getAtCase() == Start.AtCase.AT_NOT_SET ? EARLIEST : start;
         this.maxBytes = maxBytes;
@@ -223,9 +223,9 @@ final class Reading {
     }
 
     /** What of an answer goes to the client, and whether all partitions can be read on. */
-    record Taken(FetchResponse records, boolean isWhole) {}
+    record TakenRecords(FetchResponse records, boolean isWhole) {}
 
-    Taken take(FetchResponse response) {
+    TakenRecords take(FetchResponse response) {
         FetchResponse.Builder good = FetchResponse.newBuilder();
         boolean whole = true;
         for (PartitionRecords records : response.getPartitionsList()) {
@@ -244,6 +244,6 @@ final class Reading {
                 if (records.getRecordsCount() > 0 || hasMoved) good.addPartitions(records);
             }
         }
-        return new Taken(good.build(), whole);
+        return new TakenRecords(good.build(), whole);
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What a stream is to be told next, and whether it has room. Changed by the member's actor only. */
-final class Answers {
+final class PendingAnswers {
 
     private final Queue<ConsumeResponse> waiting = new ArrayDeque<>();
     private @Nullable CompletableFuture<Optional<ConsumeResponse>> room;

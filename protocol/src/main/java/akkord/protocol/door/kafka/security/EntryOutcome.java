@@ -17,14 +17,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** What has become of one entry of a request, in the wire's words. */
-record Outcome<E>(E entry, short code, @Nullable String message, List<Acl> deleted) {
+record EntryOutcome<E>(E entry, short code, @Nullable String message, List<Acl> deleted) {
     /**
      * Asks for the changes of all entries that can be read. Never fails.
      *
      * @param read throws {@link RefusedException} for an entry that makes no sense
      * @return in the order of {@code entries}
      */
-    static <E, C> CompletionStage<List<Outcome<E>>> ofEach(
+    static <E, C> CompletionStage<List<EntryOutcome<E>>> ofEach(
             List<E> entries, Function<E, C> read, Function<List<C>, CompletionStage<List<SecurityResult>>> ask) {
         List<C> changes = new ArrayList<>();
         Map<Integer, Refusal> unreadable = new HashMap<>();
@@ -40,7 +40,7 @@ record Outcome<E>(E entry, short code, @Nullable String message, List<Acl> delet
                         Collections.nCopies(changes.size(), SecurityResult.refused(Failures.refusal(failure))))
                 .thenApply(results -> {
                     Iterator<SecurityResult> decided = results.iterator();
-                    List<Outcome<E>> outcomes = new ArrayList<>();
+                    List<EntryOutcome<E>> outcomes = new ArrayList<>();
                     for (E entry : entries) {
                         Refusal why = unreadable.get(outcomes.size());
                         outcomes.add(of(entry, why == null ? decided.next() : SecurityResult.refused(why)));
@@ -49,10 +49,10 @@ record Outcome<E>(E entry, short code, @Nullable String message, List<Acl> delet
                 });
     }
 
-    private static <E> Outcome<E> of(E entry, SecurityResult result) {
+    private static <E> EntryOutcome<E> of(E entry, SecurityResult result) {
         Refusal why = result.why();
         return why == null
-                ? new Outcome<>(entry, Errors.NONE.code(), null, result.deleted())
-                : new Outcome<>(entry, why.code().number(), why.message(), result.deleted());
+                ? new EntryOutcome<>(entry, Errors.NONE.code(), null, result.deleted())
+                : new EntryOutcome<>(entry, why.code().number(), why.message(), result.deleted());
     }
 }

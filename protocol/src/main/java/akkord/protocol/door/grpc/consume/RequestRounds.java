@@ -2,14 +2,14 @@ package akkord.protocol.door.grpc.consume;
 
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akkord.protocol.door.grpc.consume.MemberMessage.Then;
+import akkord.protocol.door.grpc.consume.MemberMessage.Continuation;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What a member asks others and waits for, in rounds: what comes of an earlier one counts no more. Changed by its actor only. */
-final class Rounds {
+final class RequestRounds {
 
     private static final String AGAIN = "again";
 
@@ -17,7 +17,7 @@ final class Rounds {
     private final TimerScheduler<MemberMessage> timers;
     private int round;
 
-    Rounds(ActorContext<MemberMessage> actor, TimerScheduler<MemberMessage> timers) {
+    RequestRounds(ActorContext<MemberMessage> actor, TimerScheduler<MemberMessage> timers) {
         this.actor = actor;
         this.timers = timers;
     }
@@ -36,14 +36,14 @@ final class Rounds {
         int now = round;
         actor.pipeToSelf(
                 answer,
-                (reply, why) -> new Then(() -> {
+                (reply, why) -> new Continuation(() -> {
                     if (now == round) what.accept(reply, why);
                 }));
     }
 
-    private Then inThisRound(Runnable what) {
+    private Continuation inThisRound(Runnable what) {
         int now = round;
-        return new Then(() -> {
+        return new Continuation(() -> {
             if (now == round) what.run();
         });
     }
