@@ -71,6 +71,11 @@ public record PartitionView(
         return role == Role.FOLLOWER && (lastLedEpoch == NEVER || lastLedEpoch < leaderEpoch - 1);
     }
 
+    /** False for a new leader whose high watermark may still lie below what the leader before has told its readers. */
+    public boolean knowsCommittedEnd() {
+        return highWatermark >= epochStartOffset;
+    }
+
     /** What a replica does. */
     public enum Role {
         LEADER,

@@ -47,7 +47,7 @@ final class LedLogs {
         for (LocalPartition partition : context.partitions().all()) {
             PartitionView view = partition.view();
             // a new leader's high watermark may still lie below what consumers have read
-            if (view.role() != PartitionView.Role.LEADER || view.highWatermark() < view.epochStartOffset()) continue;
+            if (view.role() != PartitionView.Role.LEADER || !view.knowsCommittedEnd()) continue;
             response.addLogsBuilder()
                     .setTopicId(view.topicId().toString())
                     .setPartition(view.partition().partition())

@@ -50,7 +50,7 @@ final class PartitionReader {
                 .map(fetch -> led.find(new TopicPartition(fetch.getTopic(), fetch.getPartition())))
                 .filter(Objects::nonNull)
                 .map(LocalPartition::view)
-                .anyMatch(view -> view.highWatermark() < view.epochStartOffset());
+                .anyMatch(view -> !view.knowsCommittedEnd());
     }
 
     /** Where {@code fetch} begins. @throws RefusedException the partition cannot be read, or not from there */

@@ -82,8 +82,8 @@ final class LocalQuery {
     private QueryResponse step(PartitionView view) throws IOException {
         LogReader log = view.log();
         long readable = view.lastStableOffset();
-        boolean isToKnowMore = view.highWatermark() < view.epochStartOffset()
-                || (request.getBelowIsCommitted() && readable < request.getBelowOffset());
+        boolean isToKnowMore =
+                !view.knowsCommittedEnd() || (request.getBelowIsCommitted() && readable < request.getBelowOffset());
         if (log == null || isToKnowMore || !view.topicId().equals(topicId))
             throw new RefusedException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,

@@ -107,7 +107,7 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData>
             Leaders.Found.Leader leader, long timestamp, boolean committed, ListOffsetsPartitionResponse slot)
             throws IOException {
         PartitionView view = leader.view();
-        boolean endKnown = view.highWatermark() >= view.epochStartOffset();
+        boolean endKnown = view.knowsCommittedEnd();
         long end = committed ? view.lastStableOffset() : view.highWatermark();
         if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
             if (!endKnown) return false;
