@@ -132,11 +132,15 @@ final class GroupReader implements TopicReader.Member {
 
     private void tell(Assigned assigned) {
         generation = assigned.getGeneration();
-        if (!shown) return;
+        if (shown) tellAssigned("Generation", assigned, err);
+    }
+
+    /** @param generation what this kind of group calls its generations */
+    static void tellAssigned(String generation, Assigned assigned, PrintWriter err) {
         String partitions = assigned.getPartitionsList().stream()
                 .map(position -> Integer.toString(position.getPartition()))
                 .collect(Collectors.joining(", "));
-        err.println("Generation " + assigned.getGeneration() + ": "
+        err.println(generation + " " + assigned.getGeneration() + ": "
                 + (partitions.isEmpty() ? "no partitions" : "partitions " + partitions));
         err.flush();
     }

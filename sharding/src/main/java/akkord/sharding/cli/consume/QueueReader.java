@@ -13,7 +13,6 @@ import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Takes records from a queue: what has been printed is accepted, and what has not goes to others. */
 final class QueueReader implements TopicReader.Member {
@@ -91,12 +90,6 @@ final class QueueReader implements TopicReader.Member {
     }
 
     private void tell(Assigned assigned) {
-        if (!shown) return;
-        String partitions = assigned.getPartitionsList().stream()
-                .map(position -> Integer.toString(position.getPartition()))
-                .collect(Collectors.joining(", "));
-        err.println("Epoch " + assigned.getGeneration() + ": "
-                + (partitions.isEmpty() ? "no partitions" : "partitions " + partitions));
-        err.flush();
+        if (shown) GroupReader.tellAssigned("Epoch", assigned, err);
     }
 }

@@ -4,6 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.grpc.service.GrpcStatuses;
 import akkord.protocol.grpc.v1.Acks;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -14,7 +15,6 @@ import akkord.protocol.share.ShareKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -96,8 +96,7 @@ public final class DeadLetterCopy implements DeadLetters {
     }
 
     private static Refusal refusal(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) cause = cause.getCause();
+        Throwable cause = GrpcStatuses.cause(failure);
         if (cause instanceof RefusedException refused) return refused.refusal();
         if (cause instanceof TimeoutException)
             return new Refusal(

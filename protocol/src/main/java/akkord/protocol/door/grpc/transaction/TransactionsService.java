@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc.transaction;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.door.grpc.service.GrpcStatuses;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupName;
 import akkord.protocol.group.GroupPhase;
@@ -38,7 +39,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +129,7 @@ public final class TransactionsService implements Transactions {
 
     /** A group that is not there has no members either, which is all that its coordinator says. */
     private <R> CompletionStage<R> explained(Throwable failure, String group, boolean isMember) {
-        Throwable cause = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
+        Throwable cause = GrpcStatuses.cause(failure);
         boolean isUnknown =
                 cause instanceof RefusedException refused && refused.refusal().code() == ErrorCode.UNKNOWN_MEMBER_ID;
         if (!isUnknown) return CompletableFuture.failedFuture(cause);
