@@ -1,5 +1,10 @@
 package akkord.sharding.cli;
 
+import akkord.sharding.cli.cluster.ClusterCommand;
+import akkord.sharding.cli.consume.ConsumeCommand;
+import akkord.sharding.cli.produce.ProduceCommand;
+import akkord.sharding.cli.topic.TopicCommand;
+import akkord.sharding.cli.transaction.TransactionCommand;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -40,7 +45,8 @@ final class Commands {
         System.setIn(new ByteArrayInputStream(input));
         System.setOut(new PrintStream(bytes, false));
         try {
-            int exitCode = Sentences.install(new CommandLine(new Root()).setCaseInsensitiveEnumValuesAllowed(true))
+            int exitCode = FailureMessages.install(
+                            new CommandLine(new Root()).setCaseInsensitiveEnumValuesAllowed(true))
                     .setOut(new PrintWriter(out, true))
                     .setErr(new PrintWriter(err, true))
                     .execute(withServer(node, arguments));

@@ -7,15 +7,19 @@ import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.door.grpc.access.DoorSecurity;
 import akkord.protocol.door.grpc.access.PeerPorts;
+import akkord.protocol.door.grpc.cluster.ClusterContext;
+import akkord.protocol.door.grpc.service.LocalLeaders;
+import akkord.protocol.door.grpc.topic.TopicContext;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.share.ShareAccess;
+import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.transaction.TransactionAccess;
 
-/** What the door sees of the node behind it. */
+/** What the door sees of the node behind it. Each subject is given its own part only. */
 public record DoorContext(
         int nodeId,
         LocalPartitions partitions,
@@ -58,6 +62,30 @@ public record DoorContext(
                 version,
                 BalanceAccess.NONE,
                 DoorSecurity.OPEN);
+    }
+
+    LocalLeaders leaders() {
+        return new LocalLeaders(nodeId, partitions, metadata);
+    }
+
+    TopicContext forTopics(DoorSettings door) {
+        return new TopicContext(
+                nodeId,
+                partitions,
+                metadata,
+                controller,
+                leaders(),
+                settings,
+                door.topicServesWithin(),
+                door.topicServesCheckInterval());
+    }
+
+    ClusterContext forCluster() {
+        return new ClusterContext(nodeId, partitions, metadata, controller, events, folders, version);
+    }
+
+    ShareOffsets shareOffsets() {
+        return new ShareOffsets(this::groups, this::shares);
     }
 
     PeerPorts peers(ActorSystem<?> system) {

@@ -9,6 +9,9 @@ import akkord.protocol.door.grpc.access.GuardedServices;
 import akkord.protocol.door.grpc.access.Login;
 import akkord.protocol.door.grpc.rights.MethodRights;
 import akkord.protocol.door.grpc.rights.MethodRow;
+import akkord.protocol.door.grpc.topic.TopicContext;
+import akkord.protocol.door.grpc.topic.TopicCreation;
+import akkord.protocol.door.grpc.topic.TopicsService;
 import akkord.protocol.grpc.health.v1.HealthCheckResponse;
 import akkord.protocol.grpc.v1.ClusterEvent;
 import akkord.protocol.grpc.v1.ConsumeResponse;
@@ -67,9 +70,8 @@ class EveryMethodTest {
     @Test
     void aMethodWithoutARowIsRefusedEvenToANode() {
         MemoryNode node = door.running.node;
-        DoorContext context = node.context();
-        Topics topics = new TopicsService(
-                context, new TopicCreation(door.running.system, context, DoorSettings.from(ConfigFactory.load())));
+        TopicContext context = node.context().forTopics(DoorSettings.from(ConfigFactory.load()));
+        Topics topics = new TopicsService(context, new TopicCreation(door.running.system, context));
         GuardedServices services = new GuardedServices(
                 List.of(new GuardedServices.Service<>(Topics.name, Topics.class, topics)),
                 Map.of(),
