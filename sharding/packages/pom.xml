@@ -57,7 +57,7 @@
                   <mapper><type>perm</type><prefix>/usr/share/akkord</prefix><filemode>755</filemode></mapper>
                 </data>
                 <data>
-                  <type>directory</type><src>${unpacked}</src><includes>lib/**, clients/proto/**</includes>
+                  <type>directory</type><src>${unpacked}</src><includes>bin/akkord.d/**, lib/**, clients/proto/**</includes>
                   <mapper><type>perm</type><prefix>/usr/share/akkord</prefix></mapper>
                 </data>
                 <data>

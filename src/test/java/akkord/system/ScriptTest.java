@@ -9,6 +9,8 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,8 +30,9 @@ class ScriptTest {
         target = Files.createDirectories(home.resolve("sharding/target"));
         Files.createDirectories(target.resolve("lib"));
         touch(target.resolve("akkord-sharding-1.jar"), BUILT);
-        Files.createDirectories(home.resolve("bin"));
-        for (String file : List.of("akkord", "jvm.options"))
+        Files.createDirectories(home.resolve("bin/akkord.d"));
+        for (String file : List.of(
+                "akkord", "jvm.options", "akkord.d/checkout.sh", "akkord.d/package.sh", "akkord.d/node-options.sh"))
             Files.copy(
                     Akkord.home().resolve("bin").resolve(file),
                     home.resolve("bin").resolve(file));
@@ -89,6 +92,29 @@ class ScriptTest {
 
         touch(target.resolve("lib/akkord-actors-1.jar"), Instant.now().plusSeconds(60));
         assertThat(startWith("17.0.15")).doesNotContain(use);
+    }
+
+    @Test
+    void aCheckoutRunsTheJarsOfTheVersionThatWasBuiltLast() throws Exception {
+        Files.writeString(
+                Files.createDirectory(target.resolve("maven-archiver")).resolve("pom.properties"),
+                "groupId=akkord\nversion=2\n");
+        List<Path> current = Stream.of("akkord-sharding-2.jar", "lib/akkord-actors-2.jar", "lib/library-1.jar")
+                .map(target::resolve)
+                .toList();
+        for (Path jar : current) touch(jar, BUILT);
+        for (String other : List.of("akkord-sharding-3.jar", "lib/akkord-actors-1.jar", "lib/akkord-actors-3.jar"))
+            touch(target.resolve(other), BUILT.plusSeconds(60));
+
+        assertThat(startWith("17.0.15"))
+                .containsSequence("-cp", current.stream().map(Path::toString).collect(Collectors.joining(":")));
+    }
+
+    @Test
+    void aCopyOfTheScriptAloneSaysWhatIsWrong() throws Exception {
+        Files.move(home.resolve("bin/akkord.d"), home.resolve("elsewhere"));
+
+        assertThat(startWith("17.0.15")).singleElement().asString().endsWith("or through a link, not a copy");
     }
 
     @Test
