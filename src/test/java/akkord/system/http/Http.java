@@ -28,7 +28,10 @@ public final class Http {
 
     public static final Duration PATIENCE = Duration.ofSeconds(90);
 
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    /** The protocol of most clients without TLS; left alone, this one would upgrade to HTTP/2. */
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String server;

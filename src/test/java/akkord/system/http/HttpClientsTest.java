@@ -53,6 +53,27 @@ class HttpClientsTest {
     }
 
     @Test
+    void curlIsServedWhenItOffersTheUpgradeToHttp2() {
+        Debian.needs("curl", "/usr/bin/curl");
+        NODE.create("offered", 1);
+        String script = """
+                set -e
+                curl() { command curl -sS --http2 --noproxy '*' -w ' status %{http_code} in %{http_version}\\n' "$@"; }
+                curl -H 'Content-Type: application/json' -d '{"records":[{"value":"upgraded"}]}' "$0/topics/offered"
+                curl "$0/openapi.json" -o /dev/null
+                curl --head "$0/health/ready" -o /dev/null
+                curl -N "$0/topics/offered/stream?from=beginning" | grep -m 1 -o upgraded
+                """;
+
+        Ran ran = Ran.of(
+                new ProcessBuilder("bash", "-c", script, "http://" + NODE.node().server()));
+
+        assertThat(ran.out())
+                .as(ran.err())
+                .endsWith(" status 200 in 1.1\n status 200 in 2\n status 200 in 2\nupgraded\n");
+    }
+
+    @Test
     void theClientsOfNodeJsReadAndWrite() {
         NODE.create("resumed", 3);
         NODE.create("socket", 1);

@@ -11,6 +11,7 @@ import akkord.protocol.security.QuotaKind;
 import akkord.protocol.security.SecurityChange;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a connection may cost before it has said who it is. The idle time-out is off, so that nothing else closes one. */
 class ConnectionBoundsTest {
@@ -71,9 +74,11 @@ class ConnectionBoundsTest {
     }
 
     /** A time-out is thrown if it stays open. */
-    private static void assertClosedAfter(byte[] first, byte[] repeated, int times) throws IOException {
+    private static void assertClosedAfter(boolean isUpgraded, byte[] first, byte[] repeated, int times)
+            throws IOException {
         try (Socket socket = connect("127.0.0.1")) {
             OutputStream out = socket.getOutputStream();
+            if (isUpgraded) assertThat(offerUpgrade(socket, "AAMAAABk")).startsWith("HTTP/1.1 101");
             out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
             out.write(frame(SETTINGS, 0));
             assertThat(socket.getInputStream().read()).isNotNegative();
@@ -87,6 +92,17 @@ class ConnectionBoundsTest {
         }
     }
 
+    /** @return the head of the answer */
+    private static String offerUpgrade(Socket socket, String settings) throws IOException {
+        String offer = "GET / HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\n"
+                + "HTTP2-Settings: " + settings + "\r\n\r\n";
+        socket.getOutputStream().write(offer.getBytes(UTF_8));
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) head.append((char) in.readByte());
+        return head.toString();
+    }
+
     private static boolean isClosed(Socket socket) throws IOException {
         try (socket) {
             return socket.getInputStream().read() < 0;
@@ -95,14 +111,23 @@ class ConnectionBoundsTest {
         }
     }
 
-    @Test
-    void aHeaderBlockWithoutEndClosesItsConnection() throws IOException {
-        assertClosedAfter(frame(HEADERS, 100), frame(CONTINUATION, 1000), 5);
+    @ParameterizedTest(name = "upgraded: {0}")
+    @ValueSource(booleans = {false, true})
+    void aHeaderBlockWithoutEndClosesItsConnection(boolean isUpgraded) throws IOException {
+        assertClosedAfter(isUpgraded, frame(HEADERS, 100), frame(CONTINUATION, 1000), 5);
+    }
+
+    @ParameterizedTest(name = "upgraded: {0}")
+    @ValueSource(booleans = {false, true})
+    void soDoManyBytesWithoutCredentials(boolean isUpgraded) throws IOException {
+        assertClosedAfter(isUpgraded, new byte[0], frame(UNKNOWN, 1000), 300);
     }
 
     @Test
-    void soDoManyBytesWithoutCredentials() throws IOException {
-        assertClosedAfter(new byte[0], frame(UNKNOWN, 1000), 300);
+    void anUpgradeWithSettingsThatCannotBeReadIsAnsweredInTheOldProtocol() throws IOException {
+        try (Socket socket = connect("127.0.0.1")) {
+            assertThat(offerUpgrade(socket, "AAM")).startsWith("HTTP/1.1 415");
+        }
     }
 
     @Test

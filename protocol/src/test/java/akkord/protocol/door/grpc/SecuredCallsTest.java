@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.door.grpc.SecuredDoor.Client;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTopicResponse;
+import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.security.Operation;
@@ -15,11 +16,18 @@ import akkord.protocol.security.Resource;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.User;
 import akkord.protocol.security.authentication.ClusterSecret;
+import com.google.protobuf.Message;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status.Code;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -71,6 +79,55 @@ class SecuredCallsTest {
                         "no node of this cluster")
                 .forEach((headers, sentence) ->
                         assertRefused(new Client(admin.channel(), headers)::topics, Code.UNAUTHENTICATED, sentence));
+    }
+
+    @Test
+    void aCallThatOffersTheUpgradeIsAnsweredInHttp2AndNeedsCredentials() throws Exception {
+        Message list = ListTopicsRequest.getDefaultInstance();
+
+        assertThat(call(HttpClient.newHttpClient(), "admin", "Topics/List", list))
+                .contains("elsewhere");
+        assertThat(call(HttpClient.newHttpClient(), "nobody", "Topics/List", list))
+                .isEmpty();
+    }
+
+    @Test
+    void loginsRightsAndQuotasHoldOnAConnectionThatWasUpgraded() throws Exception {
+        owner("upgraded");
+        HttpClient client = HttpClient.newHttpClient();
+        String produce = "Producer/Produce";
+        assertThat(call(client, "upgraded", produce, one("upgraded", "small"))).isNotEmpty();
+        assertThat(call(client, "upgraded", produce, one("upgraded", KILOBYTE.repeat(900))))
+                .isNotEmpty();
+
+        assertThat(call(client, "nobody", produce, one("upgraded", "a"))).isEmpty();
+        assertThat(call(client, "upgraded", produce, one("elsewhere", "a"))).isEmpty();
+        door.limit("upgraded", Map.of(QuotaKind.PRODUCER_BYTE_RATE, 1.0));
+        assertThat(call(client, "upgraded", produce, one("upgraded", KILOBYTE))).isNotEmpty();
+        assertThat(call(client, "upgraded", produce, one("upgraded", "above"))).isEmpty();
+    }
+
+    /** The JDK's client begins with {@code Upgrade: h2c}. It shows no trailers: a refusal is an answer without a message. */
+    private static String call(HttpClient client, String user, String method, Message message) throws Exception {
+        byte[] bytes = message.toByteArray();
+        byte[] framed = ByteBuffer.allocate(5 + bytes.length)
+                .put((byte) 0)
+                .putInt(bytes.length)
+                .put(bytes)
+                .array();
+        HttpRequest call = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + door.running.door.port() + "/akkord.v1." + method))
+                .header("content-type", "application/grpc")
+                .header(
+                        "authorization",
+                        SecuredDoor.basic(user, SecuredDoor.PASSWORD).get("authorization"))
+                .POST(HttpRequest.BodyPublishers.ofByteArray(framed))
+                .build();
+        HttpResponse<String> answer = client.sendAsync(call, HttpResponse.BodyHandlers.ofString())
+                .get(RunningDoor.SECONDS_MAX, TimeUnit.SECONDS);
+        assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
+        assertThat(answer.statusCode()).isEqualTo(200);
+        return answer.body();
     }
 
     @Test

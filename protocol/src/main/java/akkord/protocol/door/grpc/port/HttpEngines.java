@@ -4,16 +4,24 @@ import akka.Done;
 import akka.NotUsed;
 import akka.actor.ActorSystem;
 import akka.http.impl.engine.HttpConnectionIdleTimeoutBidi;
+import akka.http.impl.engine.http2.FrameEvent.Setting;
+import akka.http.impl.engine.http2.Http2;
 import akka.http.impl.engine.http2.Http2Blueprint;
 import akka.http.impl.engine.http2.NoOpTelemetry$;
 import akka.http.impl.engine.http2.ProtocolSwitch;
 import akka.http.impl.engine.server.GracefulTerminatorStage;
 import akka.http.impl.engine.server.MasterServerTerminator;
 import akka.http.impl.engine.server.ServerTerminator;
+import akka.http.impl.engine.server.UpgradeToOtherProtocolResponseHeader;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.headers.Connection;
+import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.scaladsl.Http$;
 import akka.http.scaladsl.HttpExt;
+import akka.http.scaladsl.model.HttpProtocols;
 import akka.http.scaladsl.model.HttpRequest;
 import akka.http.scaladsl.model.HttpResponse;
+import akka.http.scaladsl.model.http2.Http2SettingsHeader;
 import akka.http.scaladsl.settings.ServerSettings;
 import akka.stream.Attributes;
 import akka.stream.TLSProtocol.SessionBytes;
@@ -22,15 +30,21 @@ import akka.stream.TLSProtocol.SslTlsOutbound;
 import akka.stream.javadsl.BidiFlow;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import scala.Option;
+import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
+import scala.util.Try;
 
 /**
  * Akka HTTP's engines for HTTP/1.1 and HTTP/2, for one connection at a time. Its public API gives HTTP/2 only together with the
@@ -41,14 +55,19 @@ final class HttpEngines {
 
     private final ActorSystem system;
     private final ServerSettings settings;
+    private final PortSettings port;
+    private final boolean encrypted;
+    private final HttpExt http;
     private final MasterServerTerminator open;
     private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, ServerTerminator> http1;
     private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, ServerTerminator> http2;
 
-    HttpEngines(ActorSystem system, ServerSettings settings, boolean encrypted) {
+    HttpEngines(ActorSystem system, ServerSettings settings, PortSettings port, boolean encrypted) {
         this.system = system;
         this.settings = settings;
-        HttpExt http = Http$.MODULE$.apply(system);
+        this.port = port;
+        this.encrypted = encrypted;
+        http = Http$.MODULE$.apply(system);
         open = new MasterServerTerminator(system.log());
         http1 = new BidiFlow<>(GracefulTerminatorStage.apply(system, settings)
                 .atop(http.serverLayer(settings, Option.empty(), system.log(), encrypted)));
@@ -57,27 +76,95 @@ final class HttpEngines {
     }
 
     /**
-     * Serves one connection in the protocol that its first bytes are of.
+     * Serves one connection in the protocol that its first bytes are of, or in HTTP/2 from an {@link UpgradeOffer} on.
      *
      * @param frames sees all that a client of HTTP/2 sends, before the engine does
      */
     Flow<SslTlsInbound, SslTlsOutbound, CompletionStage<Done>> serve(
             Function<HttpRequest, CompletionStage<HttpResponse>> handler, Predicate<ByteString> frames) {
         var old = Flow.<HttpRequest>create()
-                .mapAsync(settings.pipeliningLimit(), handler::apply)
+                .mapAsync(settings.pipeliningLimit(), request -> answerOrUpgrade(request, handler, frames))
                 .joinMat(http1, Keep.<NotUsed, ServerTerminator>right());
-        var streams = new Flow<>(Http2Blueprint.handleWithStreamIdHeader(
-                settings.http2Settings().maxConcurrentStreams(),
-                request -> FutureConverters.asScala(handler.apply(request)),
-                system.dispatcher()));
         var framed = Flow.<SslTlsInbound>create()
                 .filter(inbound -> !(inbound instanceof SessionBytes some) || frames.test(some.bytes()))
                 .viaMat(
-                        streams.joinMat(http2, Keep.<NotUsed, ServerTerminator>right()),
+                        streams(handler).joinMat(http2, Keep.<NotUsed, ServerTerminator>right()),
                         Keep.<NotUsed, ServerTerminator>right());
         return new Flow<>(ProtocolSwitch.apply(HttpEngines::protocol, old.asScala(), framed.asScala()))
                 .watchTermination((chosen, ended) -> {
                     FutureConverters.asJava(chosen).thenAccept(connection -> remember(connection, ended));
+                    return ended;
+                });
+    }
+
+    private Flow<HttpRequest, HttpResponse, NotUsed> streams(
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        return new Flow<>(Http2Blueprint.handleWithStreamIdHeader(
+                settings.http2Settings().maxConcurrentStreams(),
+                request -> FutureConverters.asScala(handler.apply(request)),
+                system.dispatcher()));
+    }
+
+    /** With TLS there is no upgrade: the handshake has chosen the protocol. */
+    private CompletionStage<HttpResponse> answerOrUpgrade(
+            HttpRequest request,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler,
+            Predicate<ByteString> frames) {
+        Optional<Seq<Setting>> offered = UpgradeOffer.accepted(request, port.upgradeBodyBytesMax())
+                .map(header -> Http2SettingsHeader.parse(header, system.log()))
+                .filter(Try::isSuccess)
+                .map(Try::get);
+        if (encrypted || offered.isEmpty()) return handler.apply(request);
+        return request.toStrict(port.handshakeTimeout().toMillis(), system).handle((whole, broken) -> (HttpResponse)
+                (broken == null
+                        ? switchTo(upgraded((HttpRequest) whole, offered.get(), handler, frames))
+                        : akka.http.javadsl.model.HttpResponse.create().withStatus(StatusCodes.BAD_REQUEST)));
+    }
+
+    private static akka.http.javadsl.model.HttpResponse switchTo(Flow<ByteString, ByteString, ?> http2) {
+        return akka.http.javadsl.model.HttpResponse.create()
+                .withStatus(StatusCodes.SWITCHING_PROTOCOLS)
+                .addHeader(Connection.create("Upgrade"))
+                .addHeader(RawHeader.create("Upgrade", "h2c"))
+                .addHeader(new UpgradeToOtherProtocolResponseHeader(
+                        http2.<Object>mapMaterializedValue(any -> any).asScala()));
+    }
+
+    /**
+     * The rest of a connection, on which the request that made the offer is stream 1. That request waits for the client's preface:
+     * curl gives up if much arrives together with the status 101.
+     */
+    private Flow<ByteString, ByteString, ?> upgraded(
+            HttpRequest offer,
+            Seq<Setting> ofClient,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler,
+            Predicate<ByteString> frames) {
+        HttpRequest first = (HttpRequest)
+                offer.withProtocol(HttpProtocols.HTTP$div2$u002E0()).addAttribute(Http2.streamId(), 1);
+        CompletableFuture<List<HttpRequest>> prefaced = new CompletableFuture<>();
+        var engine = Flow.<HttpRequest>create()
+                .merge(Source.completionStage(prefaced).mapConcat(requests -> requests))
+                .via(streams(handler))
+                .joinMat(
+                        new BidiFlow<>(Http2Blueprint.serverStack(
+                                settings,
+                                system.log(),
+                                ofClient,
+                                true,
+                                NoOpTelemetry$.MODULE$,
+                                http.dateHeaderRendering())),
+                        Keep.<NotUsed, ServerTerminator>right());
+        return Flow.<ByteString>create()
+                .filter(frames::test)
+                .map(bytes -> {
+                    if (!prefaced.isDone()) prefaced.complete(List.of(first));
+                    return bytes;
+                })
+                .watchTermination(
+                        (ignored, ended) -> ended.whenComplete((done, failure) -> prefaced.complete(List.of())))
+                .viaMat(engine, Keep.<CompletionStage<Done>, ServerTerminator>right())
+                .watchTermination((connection, ended) -> {
+                    remember(connection, ended);
                     return ended;
                 });
     }

@@ -70,6 +70,7 @@ public final class HttpPort {
         engines = new HttpEngines(
                 system,
                 (akka.http.scaladsl.settings.ServerSettings) server,
+                settings,
                 protection.tls().isPresent());
     }
 

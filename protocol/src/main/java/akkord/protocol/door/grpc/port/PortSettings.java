@@ -13,6 +13,11 @@ record PortSettings(
     /** Akka's buffers for TLS, the engine, and the stages of HTTP/2. */
     private static final long ENCRYPTED_CONNECTION_BYTES = 100 * 1024;
 
+    /** The body of a request that upgrades its connection may cost what a header block may, and has to fit what a stranger may send. */
+    long upgradeBodyBytesMax() {
+        return Math.min(headerBlockBytesMax, unauthenticatedBytesMax / 2);
+    }
+
     static PortSettings from(Config root) {
         Config port = root.getConfig("akkord.grpc.connections");
         int encryptedMax = port.getInt("encrypted-max");
