@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /** Tells the cluster's log what the balancer does and what hinders it, each thing once. */
 final class BalanceEvents {
-    private final Balancer.Story story;
+    private final Balancer.ClusterLog clusterLog;
     private boolean paused;
     private boolean moving;
     private Set<Integer> overdue = Set.of();
@@ -18,14 +18,14 @@ final class BalanceEvents {
     private final Set<Integer> emptied = new HashSet<>();
     private Set<String> obstacles = Set.of();
 
-    BalanceEvents(Balancer.Story story) {
-        this.story = story;
+    BalanceEvents(Balancer.ClusterLog clusterLog) {
+        this.clusterLog = clusterLog;
     }
 
     void surveyed(Survey survey) {
         if (paused != survey.settings().paused()) {
             paused = !paused;
-            story.tell(
+            clusterLog.tell(
                     paused ? "balance-paused" : "balance-resumed",
                     paused ? "the balancer is paused" : "the balancer goes on",
                     Map.of());
@@ -50,12 +50,12 @@ final class BalanceEvents {
     void planned(Plan plan, boolean movingNow) {
         Map<String, String> found = plan.obstacles();
         found.forEach((cause, sentence) -> {
-            if (!obstacles.contains(cause)) story.tell("balance-blocked", sentence, Map.of());
+            if (!obstacles.contains(cause)) clusterLog.tell("balance-blocked", sentence, Map.of());
         });
         obstacles = found.keySet();
         tellEmptied(plan);
         if (moving && !movingNow)
-            story.tell("balance-ended", "the balancer's moves have ended: " + spread(plan), Map.of());
+            clusterLog.tell("balance-ended", "the balancer's moves have ended: " + spread(plan), Map.of());
         moving = movingNow;
     }
 
@@ -94,13 +94,13 @@ final class BalanceEvents {
 
     void made(Move move) {
         String name = move.partition().name.toString();
-        story.tell(
+        clusterLog.tell(
                 "balance-move",
                 name + " moves from " + move.from() + " to " + move.to() + ": " + move.reason(),
                 Map.of("partition", name));
     }
 
     private void tell(String kind, int node, String what) {
-        story.tell(kind, "node " + node + " " + what, Map.of("node", Integer.toString(node)));
+        clusterLog.tell(kind, "node " + node + " " + what, Map.of("node", Integer.toString(node)));
     }
 }

@@ -24,7 +24,7 @@ public final class Balancer {
     private final PlanRules rules;
     private final LoadHistory loads;
     private final MoveHistory history;
-    private final BalanceEvents story;
+    private final BalanceEvents events;
 
     private List<Move> proposed = List.of();
     private @Nullable Occasion planned;
@@ -47,21 +47,21 @@ public final class Balancer {
             long version) {}
 
     /** Takes the lines for the cluster's log. */
-    public interface Story {
+    public interface ClusterLog {
         void tell(String kind, String message, Map<String, String> details);
     }
 
-    public Balancer(BalanceLimits limits, NodeHistory nodes, Story story) {
-        this(limits, nodes, story, PlanRules.STANDARD);
+    public Balancer(BalanceLimits limits, NodeHistory nodes, ClusterLog clusterLog) {
+        this(limits, nodes, clusterLog, PlanRules.STANDARD);
     }
 
-    Balancer(BalanceLimits limits, NodeHistory nodes, Story story, PlanRules rules) {
+    Balancer(BalanceLimits limits, NodeHistory nodes, ClusterLog clusterLog, PlanRules rules) {
         this.limits = limits;
         this.nodes = nodes;
         this.rules = rules;
         this.loads = new LoadHistory(limits.trafficWindowMillis());
         this.history = new MoveHistory(limits);
-        this.story = new BalanceEvents(story);
+        this.events = new BalanceEvents(clusterLog);
     }
 
     public void onLoads(Loads reported, long nowMillis) {
@@ -98,7 +98,7 @@ public final class Balancer {
         nextPlanMillis = nowMillis + limits.measureMillis();
         loads.retain(image);
         history.update(image, settings.paused(), nowMillis);
-        story.surveyed(survey);
+        events.surveyed(survey);
         if (!settings.paused()) proposed = plan(survey, evensOut);
         return proposed.stream().map(Move::command).toList();
     }
@@ -112,7 +112,7 @@ public final class Balancer {
         boolean moving = !plan.moves().isEmpty() || plan.partitions.stream().anyMatch(one -> one.image.balancing());
         busy = moving || yields;
         if (evensOut && !yields && plan.moves().isEmpty() && !history.isCopying()) requested = false;
-        story.planned(plan, moving);
+        events.planned(plan, moving);
         return plan.moves();
     }
 
@@ -123,7 +123,7 @@ public final class Balancer {
             for (int index = 0; index < proposed.size(); index++) {
                 if (!answer.made().get(index)) continue;
                 history.made(proposed.get(index));
-                story.made(proposed.get(index));
+                events.made(proposed.get(index));
             }
         }
         proposed = List.of();

@@ -36,9 +36,9 @@ public interface Decider<E, S> {
     /**
      * What all of {@code messages} lead to, in their order.
      *
-     * @param messages commands, {@link Due}, and answers to what the actor has asked others
+     * @param messages commands, {@link Reminder}, and answers to what the actor has asked others
      */
-    Writing<E> decide(S state, List<?> messages);
+    DecidedWrite<E> decide(S state, List<?> messages);
 
     /** Whether what the actor stands for is over, so that the journal need not keep anything of it. */
     default boolean hasEnded() {

@@ -119,7 +119,7 @@ public final class Gatherer<C> extends BehaviorInterceptor<Object, Object> {
     }
 
     private boolean isOwn(Object message) {
-        return message instanceof Due || kinds.own().contains(message.getClass());
+        return message instanceof Reminder || kinds.own().contains(message.getClass());
     }
 
     /**

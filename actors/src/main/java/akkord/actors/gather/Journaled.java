@@ -40,7 +40,7 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
     private final Retention retention;
 
     /** Decided, and more than the journal takes at a time: this is written before anything else is decided. */
-    private @Nullable Writing<E> unwritten;
+    private @Nullable DecidedWrite<E> unwritten;
 
     private Journaled(
             PersistenceId id,
@@ -125,7 +125,7 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
                 : Effect().unhandled();
     }
 
-    private Effect<E, S> write(Writing<E> writing) {
+    private Effect<E, S> write(DecidedWrite<E> writing) {
         List<E> events = writing.first();
         EffectBuilder<E, S> written =
                 events.isEmpty() ? Effect().none() : Effect().persist(events);
@@ -138,7 +138,7 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
         return writing.stops() ? written.thenStop() : written;
     }
 
-    private void finish(Writing<E> writing) {
+    private void finish(DecidedWrite<E> writing) {
         writing.afterwards().run();
         if (writing.stops()) return;
         forgetWhatHasEnded();

@@ -16,7 +16,7 @@ public final class Self {
         this.actor = actor;
         this.timers = timers;
         ActorRef<Object> self = actor.getSelf();
-        this.alarm = new Alarm(() -> self.tell(Due.DEADLINE));
+        this.alarm = new Alarm(() -> self.tell(Reminder.DEADLINE));
     }
 
     public ActorContext<Object> actor() {
@@ -28,7 +28,7 @@ public final class Self {
         return actor.getSelf();
     }
 
-    /** {@link Due#DEADLINE} comes then, or earlier. */
+    /** {@link Reminder#DEADLINE} comes then, or earlier. */
     public void wakeBy(long atMillis, long nowMillis) {
         alarm.ringBy(atMillis, nowMillis);
     }
@@ -38,9 +38,9 @@ public final class Self {
         alarm.off();
     }
 
-    /** {@link Due#IDLE_CHECK} comes then, and at no other time. */
+    /** {@link Reminder#IDLE_CHECK} comes then, and at no other time. */
     public void checkIdleIn(Duration next) {
-        timers.startSingleTimer(Due.IDLE_CHECK, Due.IDLE_CHECK, next);
+        timers.startSingleTimer(Reminder.IDLE_CHECK, Reminder.IDLE_CHECK, next);
     }
 
     /** Tells itself {@code command} again and again. */

@@ -1,6 +1,6 @@
 package akkord.actors.group;
 
-import akkord.actors.gather.Unanswered;
+import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.group.core.GroupCore;
 import akkord.actors.group.core.GroupEffect;
 import akkord.actors.group.core.UnverifiedCommit;
@@ -60,7 +60,7 @@ final class GroupCommands {
 
     private final GroupCore core;
     private final PendingWrite pending;
-    private final Unanswered<GroupCommand> unanswered;
+    private final UnansweredRequests<GroupCommand> unanswered;
     private final GroupContext context;
     private final Runnable swept;
     private long lastAskedMillis;
@@ -70,7 +70,7 @@ final class GroupCommands {
     GroupCommands(
             GroupCore core,
             PendingWrite pending,
-            Unanswered<GroupCommand> unanswered,
+            UnansweredRequests<GroupCommand> unanswered,
             GroupContext context,
             Runnable swept) {
         this.core = core;

@@ -35,7 +35,7 @@ public record GroupContext(
         Consumer<ShareKey> forgetShare,
         Supplier<MetadataImage> metadata,
         GroupConfigs configs,
-        Wakings wakings,
+        WakeCounts wakings,
         Supplier<TransactionAccess> transactions,
         TopicMaker topics) {
 
@@ -50,7 +50,7 @@ public record GroupContext(
             Consumer<ShareKey> forgetShare,
             Supplier<MetadataImage> metadata,
             GroupConfigs configs,
-            Wakings wakings,
+            WakeCounts wakings,
             Supplier<TransactionAccess> transactions) {
         this(
                 nodeId,

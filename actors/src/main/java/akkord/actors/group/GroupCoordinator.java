@@ -17,8 +17,8 @@ public final class GroupCoordinator {
     /** The entity type, and the first part of what the journal calls a group. */
     public static final String TYPE = "group";
 
-    private static final Gatherer.Kinds<GroupCommand> KINDS =
-            new Gatherer.Kinds<>(GroupCommand.class, Set.of(Announced.class, Verified.class), GroupCommand.Stop.STOP);
+    private static final Gatherer.Kinds<GroupCommand> KINDS = new Gatherer.Kinds<>(
+            GroupCommand.class, Set.of(Announced.class, CommitVerified.class), GroupCommand.Stop.STOP);
 
     private static final String PREFIX = TYPE + "|";
 

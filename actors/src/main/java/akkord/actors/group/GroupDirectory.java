@@ -2,10 +2,10 @@ package akkord.actors.group;
 
 import akka.actor.typed.Behavior;
 import akka.persistence.typed.PersistenceId;
+import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
 import akkord.actors.gather.Gatherer;
 import akkord.actors.gather.Journaled;
-import akkord.actors.gather.Writing;
 import akkord.actors.group.DirectoryEvent.Listed;
 import akkord.actors.group.DirectoryEvent.Unlisted;
 import akkord.protocol.domain.ListParts;
@@ -92,7 +92,7 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
     }
 
     @Override
-    public Writing<DirectoryEvent> decide(DirectoryState state, List<?> messages) {
+    public DecidedWrite<DirectoryEvent> decide(DirectoryState state, List<?> messages) {
         Changes changes = new Changes(state);
         boolean stopping = false;
         for (Object command : messages) {
@@ -102,8 +102,8 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
             else stopping |= command == DirectoryCommand.Stop.STOP;
         }
         return stopping
-                ? Writing.last(changes.events(), changes::finish)
-                : Writing.of(changes.events(), changes::finish);
+                ? DecidedWrite.last(changes.events(), changes::finish)
+                : DecidedWrite.of(changes.events(), changes::finish);
     }
 
     private void onAnnounce(Changes changes, Announce announce) {

@@ -1,10 +1,10 @@
 package akkord.actors.group;
 
+import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
-import akkord.actors.gather.Due;
+import akkord.actors.gather.Reminder;
 import akkord.actors.gather.Self;
-import akkord.actors.gather.Unanswered;
-import akkord.actors.gather.Writing;
+import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.group.core.GroupCore;
 import akkord.actors.group.core.GroupEffect;
 import akkord.actors.group.core.GroupEvent;
@@ -44,7 +44,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     private final Runnable passivate;
     private final GroupCore core;
     private final PendingWrite pending = new PendingWrite();
-    private final Unanswered<GroupCommand> unanswered = new Unanswered<>(StopRefusals::refuse);
+    private final UnansweredRequests<GroupCommand> unanswered = new UnansweredRequests<>(StopRefusals::refuse);
     private final GroupCommands commands;
 
     private boolean recovering = true;
@@ -101,17 +101,17 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
 
     /** The time comes last: who waits to be heard is alive. */
     @Override
-    public Writing<GroupEvent> decide(GroupCore state, List<?> messages) {
+    public DecidedWrite<GroupEvent> decide(GroupCore state, List<?> messages) {
         boolean deadline = false;
         boolean idleCheck = false;
         boolean confirmed = false;
         for (Object each : messages) {
             if (each instanceof GroupCommand command) commands.take(command);
             else if (each instanceof Announced answer) announced = answer.listing();
-            else if (each instanceof Verified verified)
+            else if (each instanceof CommitVerified verified)
                 pending.add(core.verified(verified.commit(), verified.answer(), now()));
-            deadline |= each == Due.DEADLINE;
-            idleCheck |= each == Due.IDLE_CHECK;
+            deadline |= each == Reminder.DEADLINE;
+            idleCheck |= each == Reminder.IDLE_CHECK;
             confirmed |= each instanceof Announced;
         }
         if (commands.isStopping()) return last();
@@ -127,9 +127,9 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         unconfirmed = null;
     }
 
-    private Writing<GroupEvent> last() {
+    private DecidedWrite<GroupEvent> last() {
         List<GroupEffect> afterwards = pending.takeAfterwards();
-        return Writing.last(pending.takeEvents(), () -> giveLast(afterwards));
+        return DecidedWrite.last(pending.takeEvents(), () -> giveLast(afterwards));
     }
 
     /** A group that is gone is woken by nobody to say so. */
@@ -162,11 +162,11 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         return commands.lastAskedMillis() + patience.toMillis() - now();
     }
 
-    private Writing<GroupEvent> write() {
+    private DecidedWrite<GroupEvent> write() {
         List<GroupEvent> events = pending.takeEvents();
         List<GroupEffect> afterwards = pending.takeAfterwards();
         long began = now();
-        return Writing.of(events, () -> {
+        return DecidedWrite.of(events, () -> {
             if (!events.isEmpty() && now() - began >= SLOW_WRITE_MILLIS) core.heldUp(now());
             give(afterwards);
             settle();
@@ -194,8 +194,8 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
                 .<Joined>ask(
                         commit.producer().transactionalId(),
                         replyTo -> new TransactionCommand.AddGroup(question, replyTo))
-                .exceptionally(Verified::unanswered)
-                .thenAccept(answer -> self.ref().tell(new Verified(commit, answer)));
+                .exceptionally(CommitVerified::unanswered)
+                .thenAccept(answer -> self.ref().tell(new CommitVerified(commit, answer)));
     }
 
     @Override

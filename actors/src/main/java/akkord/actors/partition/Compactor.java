@@ -1,6 +1,6 @@
 package akkord.actors.partition;
 
-import akkord.persistence.log.CompactionMeans;
+import akkord.persistence.log.CompactionBudget;
 import akkord.persistence.log.CompactionResult;
 import akkord.persistence.log.DiskRate;
 import akkord.persistence.log.LogCompaction;
@@ -166,7 +166,7 @@ public final class Compactor implements AutoCloseable {
     private void compact(Due due) {
         LogCompaction log = due.log();
         try {
-            CompactionResult result = log.run(new Turns(due.handle(), allowed, beingCopied), means());
+            CompactionResult result = log.run(new Turns(due.handle(), allowed, beingCopied), budget());
             if (result == null) restFor(log);
             else
                 LOG.atDebug()
@@ -193,13 +193,13 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    private CompactionMeans means() {
+    private CompactionBudget budget() {
         BrokerSettings settings = settings();
         long heap = Runtime.getRuntime().maxMemory();
         long keys = Math.min(settings.number("log.cleaner.dedupe.buffer.size"), heap / KEYS_SHARE_OF_HEAP);
         long batch = Math.min(context.settings().decompressedBatchBytesMax(), heap / BATCH_SHARE_OF_HEAP);
         int sharedBy = Math.max(1, settings.integer("log.cleaner.threads"));
-        return new CompactionMeans(
+        return new CompactionBudget(
                 keys / sharedBy,
                 settings.decimal("log.cleaner.io.buffer.load.factor"),
                 settings.integer("log.cleaner.io.buffer.size") / sharedBy,

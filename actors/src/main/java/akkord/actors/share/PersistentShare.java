@@ -1,11 +1,11 @@
 package akkord.actors.share;
 
 import akka.actor.typed.ActorRef;
+import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
-import akkord.actors.gather.Due;
+import akkord.actors.gather.Reminder;
 import akkord.actors.gather.Self;
-import akkord.actors.gather.Unanswered;
-import akkord.actors.gather.Writing;
+import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.share.core.ShareCore;
 import akkord.actors.share.core.ShareEffect;
 import akkord.actors.share.core.ShareEvent;
@@ -34,7 +34,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
     private final Runnable passivate;
     private final ShareCore core;
     private final PendingShareWrite unwritten = new PendingShareWrite();
-    private final Unanswered<ShareCommand> unanswered = new Unanswered<>(KeeperStopRefusals::refuse);
+    private final UnansweredRequests<ShareCommand> unanswered = new UnansweredRequests<>(KeeperStopRefusals::refuse);
     private final ShareCommands commands;
     private final LetterLog letterLog;
 
@@ -109,14 +109,14 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
     }
 
     @Override
-    public Writing<ShareEvent> decide(ShareCore state, List<?> messages) {
+    public DecidedWrite<ShareEvent> decide(ShareCore state, List<?> messages) {
         limits = context.limits().apply(key);
         boolean idleCheck = false;
         for (Object each : messages) {
             if (each instanceof ShareCommand command) unwritten.add(commands.take(command));
             else if (each instanceof LettersCopied copied) onLettersCopied(copied);
-            else if (each == Due.DEADLINE) onDeadline();
-            idleCheck |= each == Due.IDLE_CHECK;
+            else if (each == Reminder.DEADLINE) onDeadline();
+            idleCheck |= each == Reminder.IDLE_CHECK;
         }
         if (commands.isStopping()) return last();
         if (idleCheck) onIdleCheck();
@@ -148,20 +148,20 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
     }
 
     /** What members have they still have where it is kept next. */
-    private Writing<ShareEvent> last() {
+    private DecidedWrite<ShareEvent> last() {
         unwritten.add(core.handOver());
         // the next one copies what is due: nobody would be here to hear that it is done
         List<ShareEffect> afterwards = unwritten.takeAfterwards().stream()
                 .filter(effect -> !(effect instanceof ShareEffect.CopyLetters))
                 .toList();
-        return Writing.last(unwritten.takeEvents(), () -> give(afterwards));
+        return DecidedWrite.last(unwritten.takeEvents(), () -> give(afterwards));
     }
 
-    private Writing<ShareEvent> write() {
+    private DecidedWrite<ShareEvent> write() {
         List<ShareEvent> events = unwritten.takeEvents();
         List<ShareEffect> afterwards = unwritten.takeAfterwards();
         long began = now();
-        return Writing.of(events, () -> {
+        return DecidedWrite.of(events, () -> {
             long took = now() - began;
             if (!events.isEmpty() && took >= SLOW_WRITE_MILLIS) core.heldUp(took);
             give(afterwards);

@@ -1,6 +1,6 @@
 package akkord.actors.share;
 
-import akkord.actors.gather.Unanswered;
+import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.share.core.ShareCore;
 import akkord.actors.share.core.ShareEffect;
 import akkord.protocol.share.ShareCommand;
@@ -25,12 +25,12 @@ final class ShareCommands {
 
     private final Map<Class<?>, Function<ShareCommand, List<ShareEffect>>> table = new HashMap<>();
     private final ShareCore core;
-    private final Unanswered<ShareCommand> unanswered;
+    private final UnansweredRequests<ShareCommand> unanswered;
     private final LongSupplier clock;
     private long lastAskedMillis;
     private boolean stopping;
 
-    ShareCommands(ShareCore core, Unanswered<ShareCommand> unanswered, LongSupplier clock) {
+    ShareCommands(ShareCore core, UnansweredRequests<ShareCommand> unanswered, LongSupplier clock) {
         this.core = core;
         this.unanswered = unanswered;
         this.clock = clock;

@@ -1,11 +1,11 @@
 package akkord.actors.transaction;
 
 import akka.actor.typed.ActorRef;
+import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
-import akkord.actors.gather.Due;
+import akkord.actors.gather.Reminder;
 import akkord.actors.gather.Self;
-import akkord.actors.gather.Unanswered;
-import akkord.actors.gather.Writing;
+import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.transaction.core.TransactionCore;
 import akkord.actors.transaction.core.TransactionEffect;
 import akkord.actors.transaction.core.TransactionEvent;
@@ -35,7 +35,8 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
     private final String transactionalId;
     private final Runnable passivate;
     private final TransactionCore core;
-    private final Unanswered<TransactionCommand> unanswered = new Unanswered<>(CoordinatorStopRefusals::refuse);
+    private final UnansweredRequests<TransactionCommand> unanswered =
+            new UnansweredRequests<>(CoordinatorStopRefusals::refuse);
     private final TransactionCommands commands;
     private boolean recovering = true;
     /** Whether the journal has anything of it. */
@@ -100,14 +101,14 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
     }
 
     @Override
-    public Writing<TransactionEvent> decide(TransactionCore state, List<?> messages) {
+    public DecidedWrite<TransactionEvent> decide(TransactionCore state, List<?> messages) {
         List<TransactionEffect> effects = new ArrayList<>();
         for (Object each : messages) effects.addAll(take(each));
         if (commands.isStopping()) return last(effects);
         if (isQuiet()) effects.addAll(core.rest(now()));
         List<TransactionEvent> events = events(effects);
         long began = now();
-        return Writing.of(events, () -> {
+        return DecidedWrite.of(events, () -> {
             if (!events.isEmpty()) core.written(began);
             give(effects);
         });
@@ -121,7 +122,7 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
         if (message instanceof ProducerIdAnswered answer)
             return core.producerIdAnswered(answer.id() < 0 ? null : answer.id(), now());
         if (message instanceof Announced announced) return core.announced(announced.entry(), now());
-        if (message == Due.DEADLINE) {
+        if (message == Reminder.DEADLINE) {
             self.awake();
             return core.timePassed(now());
         }
@@ -137,9 +138,9 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
     }
 
     /** What is open is nobody's business now who would ask. */
-    private Writing<TransactionEvent> last(List<TransactionEffect> effects) {
+    private DecidedWrite<TransactionEvent> last(List<TransactionEffect> effects) {
         effects.addAll(core.handOver());
-        return Writing.last(events(effects), () -> {
+        return DecidedWrite.last(events(effects), () -> {
             handedOver = true;
             give(effects);
             if (!core.isAtRest()) context.wakeElsewhere().accept(transactionalId);

@@ -1,6 +1,6 @@
 package akkord.actors.transaction;
 
-import akkord.actors.gather.Unanswered;
+import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.transaction.core.TransactionCore;
 import akkord.actors.transaction.core.TransactionEffect;
 import akkord.protocol.transaction.TransactionCommand;
@@ -47,12 +47,13 @@ final class TransactionCommands {
     }
 
     private final TransactionCore core;
-    private final Unanswered<TransactionCommand> unanswered;
+    private final UnansweredRequests<TransactionCommand> unanswered;
     private final TransactionContext context;
     private long lastAskedMillis;
     private boolean stopping;
 
-    TransactionCommands(TransactionCore core, Unanswered<TransactionCommand> unanswered, TransactionContext context) {
+    TransactionCommands(
+            TransactionCore core, UnansweredRequests<TransactionCommand> unanswered, TransactionContext context) {
         this.core = core;
         this.unanswered = unanswered;
         this.context = context;

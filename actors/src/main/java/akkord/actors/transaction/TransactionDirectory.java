@@ -2,10 +2,10 @@ package akkord.actors.transaction;
 
 import akka.actor.typed.Behavior;
 import akka.persistence.typed.PersistenceId;
+import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
 import akkord.actors.gather.Gatherer;
 import akkord.actors.gather.Journaled;
-import akkord.actors.gather.Writing;
 import akkord.actors.transaction.TransactionDirectory.Entries;
 import akkord.actors.transaction.TransactionDirectory.EntriesChanged;
 import akkord.actors.transaction.core.TransactionPersisted;
@@ -110,7 +110,7 @@ public final class TransactionDirectory implements Decider<EntriesChanged, Entri
     }
 
     @Override
-    public Writing<EntriesChanged> decide(Entries state, List<?> messages) {
+    public DecidedWrite<EntriesChanged> decide(Entries state, List<?> messages) {
         Map<String, DirectoryEntry> announced = new LinkedHashMap<>();
         List<Runnable> afterwards = new ArrayList<>();
         boolean stopping = false;
@@ -128,7 +128,7 @@ public final class TransactionDirectory implements Decider<EntriesChanged, Entri
                 .toList();
         List<EntriesChanged> events = changed.isEmpty() ? List.of() : List.of(new EntriesChanged(changed));
         Runnable all = () -> afterwards.forEach(Runnable::run);
-        return stopping ? Writing.last(events, all) : Writing.of(events, all);
+        return stopping ? DecidedWrite.last(events, all) : DecidedWrite.of(events, all);
     }
 
     private static void onList(Entries state, ListEntries list) {

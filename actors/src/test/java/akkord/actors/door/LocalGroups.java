@@ -7,7 +7,7 @@ import akkord.actors.group.GroupContext;
 import akkord.actors.group.GroupCoordinator;
 import akkord.actors.group.GroupDirectory;
 import akkord.actors.group.GroupSettings;
-import akkord.actors.group.Wakings;
+import akkord.actors.group.WakeCounts;
 import akkord.actors.group.core.GroupLimits;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.GroupConfigs;
@@ -65,7 +65,7 @@ final class LocalGroups implements GroupAccess {
                 share -> {},
                 metadata,
                 GroupConfigs.over(() -> broker, group -> metadata.get().groupConfig(group)),
-                new Wakings(),
+                new WakeCounts(),
                 () -> transactions);
     }
 

@@ -81,7 +81,7 @@ class ConsumerCoordinatorTest {
             share -> {},
             () -> IMAGE,
             GroupConfigs.ofNode(BrokerSettings.DEFAULTS),
-            new Wakings(),
+            new WakeCounts(),
             () -> TransactionAccess.NONE);
     private ActorRef<GroupCommand> group = started();
 

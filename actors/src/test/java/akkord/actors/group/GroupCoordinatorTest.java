@@ -83,7 +83,7 @@ class GroupCoordinatorTest {
             share -> {},
             () -> image,
             GroupConfigs.ofNode(BrokerSettings.DEFAULTS),
-            new Wakings(),
+            new WakeCounts(),
             () -> TransactionAccess.NONE);
     private ActorRef<GroupCommand> group = started();
 

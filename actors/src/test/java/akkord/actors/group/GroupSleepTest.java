@@ -8,7 +8,7 @@ import akka.actor.typed.ActorRef;
 import akka.persistence.testkit.PersistenceTestKitPlugin;
 import akka.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import akkord.actors.door.Silence;
-import akkord.actors.gather.Due;
+import akkord.actors.gather.Reminder;
 import akkord.actors.group.core.GroupLimits;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.GroupConfigs;
@@ -64,7 +64,7 @@ class GroupSleepTest {
             share -> {},
             () -> MetadataImage.EMPTY,
             GroupConfigs.ofNode(BrokerSettings.DEFAULTS),
-            new Wakings(),
+            new WakeCounts(),
             () -> TransactionAccess.NONE);
 
     @AfterEach
@@ -106,7 +106,7 @@ class GroupSleepTest {
         assertThat(joined.receiveMessage(PATIENCE).why().code()).isEqualTo(ErrorCode.MEMBER_ID_REQUIRED);
         joined.awaitAssert(PATIENCE, () -> assertThat(listed()).containsExactly("g"));
         laterMillis = 600_000;
-        group.unsafeUpcast().tell(Due.DEADLINE);
+        group.unsafeUpcast().tell(Reminder.DEADLINE);
         joined.awaitAssert(PATIENCE, () -> assertThat(listed()).hasSize(0));
     }
 

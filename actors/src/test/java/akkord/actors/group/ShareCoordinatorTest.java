@@ -77,7 +77,7 @@ class ShareCoordinatorTest {
             share -> {},
             () -> IMAGE,
             GroupConfigs.ofNode(BrokerSettings.DEFAULTS),
-            new Wakings(),
+            new WakeCounts(),
             () -> TransactionAccess.NONE);
     private ActorRef<GroupCommand> group = started();
 

@@ -16,7 +16,7 @@ import akka.persistence.testkit.StorageFailure;
 import akka.persistence.testkit.WriteEvents;
 import akka.persistence.testkit.javadsl.PersistenceTestKit;
 import akkord.actors.door.Silence;
-import akkord.actors.gather.Due;
+import akkord.actors.gather.Reminder;
 import akkord.actors.group.core.GroupLimits;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.GroupConfigs;
@@ -81,7 +81,7 @@ class SlowWriteTest {
                 share -> {},
                 () -> MetadataImage.EMPTY,
                 GroupConfigs.ofNode(BrokerSettings.DEFAULTS),
-                new Wakings(),
+                new WakeCounts(),
                 () -> TransactionAccess.NONE);
         return kit.spawn(GroupCoordinator.create(context, "g", self -> {}));
     }
@@ -125,7 +125,7 @@ class SlowWriteTest {
         group.tell(new GroupCommand.Sync(sync, synced.getRef()));
         journal.writes.acquire(2);
         sleptMillis = 60_000;
-        group.unsafeUpcast().tell(Due.DEADLINE);
+        group.unsafeUpcast().tell(Reminder.DEADLINE);
         journal.mayWrite.release(MANY);
         assertThat(synced.receiveMessage(PATIENCE).why()).isNull();
         TestProbe<GroupReply.HeartbeatSeen> seen = kit.createTestProbe();

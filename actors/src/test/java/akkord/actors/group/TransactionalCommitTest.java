@@ -74,7 +74,7 @@ class TransactionalCommitTest {
             share -> {},
             () -> MetadataImage.EMPTY,
             GroupConfigs.ofNode(BrokerSettings.DEFAULTS),
-            new Wakings(),
+            new WakeCounts(),
             Coordinators::new);
     private ActorRef<GroupCommand> group = started();
 

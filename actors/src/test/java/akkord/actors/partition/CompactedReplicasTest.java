@@ -3,7 +3,7 @@ package akkord.actors.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.actors.partition.core.TestBatch;
-import akkord.persistence.log.CompactionMeans;
+import akkord.persistence.log.CompactionBudget;
 import akkord.persistence.log.DiskRate;
 import akkord.persistence.log.LogBounds;
 import akkord.persistence.log.LogCompaction;
@@ -52,8 +52,8 @@ class CompactedReplicasTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     private static final TopicId TOPIC = new TopicId(1, 2);
     private static final TopicSettings SETTINGS = settings();
-    private static final CompactionMeans MEANS =
-            new CompactionMeans(1 << 20, 0.9, 1 << 14, 1 << 20, DiskRate.of(() -> Double.MAX_VALUE));
+    private static final CompactionBudget MEANS =
+            new CompactionBudget(1 << 20, 0.9, 1 << 14, 1 << 20, DiskRate.of(() -> Double.MAX_VALUE));
 
     @TempDir
     Path folder;

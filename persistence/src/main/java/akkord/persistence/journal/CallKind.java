@@ -7,7 +7,7 @@ final class CallKind {
     static final byte APPEND_ENTRIES = 2;
     static final byte INSTALL_SNAPSHOT = 3;
     static final byte START_LEADER_ELECTION = 4;
-    /** Of the leader: an {@link Entry}; answered by {@link Appended}. */
+    /** Of the leader: an {@link Entry}; answered by {@link AppendedEntry}. */
     static final byte APPEND = 5;
     /** Of the leader: a {@link VoterChange}; answered by nothing. */
     static final byte CHANGE_VOTERS = 6;

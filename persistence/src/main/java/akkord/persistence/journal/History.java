@@ -140,26 +140,26 @@ final class History {
 
     void writeTo(DataOutputStream out) throws IOException {
         out.writeLong(highest);
-        Wire.writeText(out, lastWriter);
+        FieldEncoding.writeText(out, lastWriter);
         out.writeLong(lastFrom);
-        Wire.writeAll(out, events);
+        FieldEncoding.writeAll(out, events);
         out.writeInt(snapshots.size());
         for (StoredSnapshot snapshot : snapshots.values()) {
             out.writeLong(snapshot.sequenceNr());
             out.writeLong(snapshot.timestampMillis());
-            Wire.writeBytes(out, snapshot.bytes());
+            FieldEncoding.writeBytes(out, snapshot.bytes());
         }
     }
 
     static History readFrom(DataInputStream in) throws IOException {
         History history = new History(in.readLong());
-        history.lastWriter = Wire.readText(in);
+        history.lastWriter = FieldEncoding.readText(in);
         history.lastFrom = in.readLong();
-        history.events.addAll(Wire.readAll(in));
+        history.events.addAll(FieldEncoding.readAll(in));
         history.eventBytes = bytes(history.events);
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
-            StoredSnapshot snapshot = new StoredSnapshot(in.readLong(), in.readLong(), Wire.readBytes(in));
+            StoredSnapshot snapshot = new StoredSnapshot(in.readLong(), in.readLong(), FieldEncoding.readBytes(in));
             history.snapshots.put(snapshot.sequenceNr(), snapshot);
         }
         return history;

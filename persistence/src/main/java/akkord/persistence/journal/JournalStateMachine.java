@@ -35,7 +35,7 @@ final class JournalStateMachine extends BaseStateMachine {
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final JournalState state;
-    private final Serving.Around around;
+    private final OpenJournal.Listeners listeners;
     private final AppliedIndex applied;
     private final JournalSettings.Tuning tuning;
     private volatile @Nullable Runnable snapshotRequest;
@@ -46,11 +46,11 @@ final class JournalStateMachine extends BaseStateMachine {
     private long bytesSinceSnapshot;
 
     JournalStateMachine(
-            JournalState state, AppliedIndex applied, Serving.Around around, JournalSettings.Tuning tuning) {
+            JournalState state, AppliedIndex applied, OpenJournal.Listeners listeners, JournalSettings.Tuning tuning) {
         this.tuning = tuning;
         this.state = state;
         this.applied = applied;
-        this.around = around;
+        this.listeners = listeners;
     }
 
     @Override
@@ -199,8 +199,8 @@ final class JournalStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
-        around.leadership().gained(currentTerm());
-        around.leaderKnown().run();
+        listeners.leadership().gained(currentTerm());
+        listeners.leaderKnown().run();
     }
 
     private long currentTerm() {
@@ -213,19 +213,19 @@ final class JournalStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        around.logFailed().accept(cause);
+        listeners.logFailed().accept(cause);
     }
 
     /** Called when this node ceases to lead, though nobody else may lead yet. */
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        around.leadership().lost();
+        listeners.leadership().lost();
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         if (member.getPeerId().equals(leader)) return;
-        around.leadership().lost();
-        around.leaderKnown().run();
+        listeners.leadership().lost();
+        listeners.leaderKnown().run();
     }
 }

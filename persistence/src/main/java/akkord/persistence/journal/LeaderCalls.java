@@ -43,9 +43,9 @@ final class LeaderCalls {
     }
 
     /** Completes once the entry is committed and applied by the leader; tries at least once. */
-    CompletableFuture<Appended> append(byte[] entry, long deadlineNanos) {
+    CompletableFuture<AppendedEntry> append(byte[] entry, long deadlineNanos) {
         Request request = new Request(CallKind.APPEND, entry, deadlineNanos, "write-timeout");
-        return attempt(request).thenApply(Appended::decode);
+        return attempt(request).thenApply(AppendedEntry::decode);
     }
 
     CompletableFuture<Void> changeVoters(VoterChange change) {

@@ -47,7 +47,7 @@ final class LeaderQueue {
             }
             List<byte[]> outcomes = Entry.split(applied.outcomes(), entries(parts));
             for (int i = 0; i < parts.size(); i++)
-                parts.get(i).done().complete(Appended.encode(applied.index(), outcomes.get(i)));
+                parts.get(i).done().complete(AppendedEntry.encode(applied.index(), outcomes.get(i)));
         }
     }
 
@@ -57,7 +57,7 @@ final class LeaderQueue {
         this.queue = new EntryQueue<>(new ToLog(log), tuning, gathered);
     }
 
-    /** Completes once the entry is committed and applied here, with the bytes of {@link Appended}. */
+    /** Completes once the entry is committed and applied here, with the bytes of {@link AppendedEntry}. */
     CompletableFuture<byte[]> append(byte[] entry) {
         CompletableFuture<byte[]> done = new CompletableFuture<>();
         if (queue.add(new Waiting(entry, done))) return done;

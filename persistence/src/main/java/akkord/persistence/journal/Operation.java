@@ -32,10 +32,10 @@ sealed interface Operation {
         @Override
         public void writeTo(DataOutputStream out) throws IOException {
             out.writeByte(1);
-            Wire.writeText(out, writer);
-            Wire.writeText(out, persistenceId);
+            FieldEncoding.writeText(out, writer);
+            FieldEncoding.writeText(out, persistenceId);
             out.writeLong(from);
-            Wire.writeAll(out, events);
+            FieldEncoding.writeAll(out, events);
         }
     }
 
@@ -49,7 +49,7 @@ sealed interface Operation {
         @Override
         public void writeTo(DataOutputStream out) throws IOException {
             out.writeByte(2);
-            Wire.writeText(out, persistenceId);
+            FieldEncoding.writeText(out, persistenceId);
             out.writeLong(to);
         }
     }
@@ -64,10 +64,10 @@ sealed interface Operation {
         @Override
         public void writeTo(DataOutputStream out) throws IOException {
             out.writeByte(3);
-            Wire.writeText(out, persistenceId);
+            FieldEncoding.writeText(out, persistenceId);
             out.writeLong(sequenceNr);
             out.writeLong(timestampMillis);
-            Wire.writeBytes(out, bytes);
+            FieldEncoding.writeBytes(out, bytes);
         }
     }
 
@@ -80,7 +80,7 @@ sealed interface Operation {
         @Override
         public void writeTo(DataOutputStream out) throws IOException {
             out.writeByte(4);
-            Wire.writeText(out, persistenceId);
+            FieldEncoding.writeText(out, persistenceId);
             out.writeLong(range.minSequenceNr());
             out.writeLong(range.maxSequenceNr());
             out.writeLong(range.minTimestampMillis());
@@ -90,7 +90,7 @@ sealed interface Operation {
 
     /**
      * Nothing is left of an id but its highest sequence number: it need not be remembered for that id alone. Without effect if
-     * there is anything else by then. See {@link Forgetting} and {@link ReplicatedJournal#useNewerFormsWhen}.
+     * there is anything else by then. See {@link EmptyIdSweep} and {@link ReplicatedJournal#useNewerFormsWhen}.
      */
     record Forget(String persistenceId, long highestSequenceNr) implements Operation {
         @Override
@@ -101,7 +101,7 @@ sealed interface Operation {
         @Override
         public void writeTo(DataOutputStream out) throws IOException {
             out.writeByte(FORGET);
-            Wire.writeText(out, persistenceId);
+            FieldEncoding.writeText(out, persistenceId);
             out.writeLong(highestSequenceNr);
         }
     }
@@ -109,14 +109,20 @@ sealed interface Operation {
     static Operation readFrom(DataInputStream in) throws IOException {
         int kind = in.readByte();
         return switch (kind) {
-            case 1 -> new Write(Wire.readText(in), Wire.readText(in), in.readLong(), new ArrayList<>(Wire.readAll(in)));
-            case 2 -> new DeleteEvents(Wire.readText(in), in.readLong());
-            case 3 -> new SaveSnapshot(Wire.readText(in), in.readLong(), in.readLong(), Wire.readBytes(in));
+            case 1 ->
+                new Write(
+                        FieldEncoding.readText(in),
+                        FieldEncoding.readText(in),
+                        in.readLong(),
+                        new ArrayList<>(FieldEncoding.readAll(in)));
+            case 2 -> new DeleteEvents(FieldEncoding.readText(in), in.readLong());
+            case 3 ->
+                new SaveSnapshot(FieldEncoding.readText(in), in.readLong(), in.readLong(), FieldEncoding.readBytes(in));
             case 4 ->
                 new DeleteSnapshots(
-                        Wire.readText(in),
+                        FieldEncoding.readText(in),
                         new SnapshotRange(in.readLong(), in.readLong(), in.readLong(), in.readLong()));
-            case FORGET -> new Forget(Wire.readText(in), in.readLong());
+            case FORGET -> new Forget(FieldEncoding.readText(in), in.readLong());
             default ->
                 throw new IOException("Operation of unknown kind " + kind
                         + " in the journal: it was written by a newer version of Akkord.");

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * what runs here. Whom to ask is found by asking; who does not lead refuses at once. As with {@link LeaderCalls}, an entry may be
  * served twice.
  */
-final class RemoteJournal implements Access {
+final class RemoteJournal implements JournalAccess {
 
     private final PeerCalls peers;
     private final List<Integer> others;
@@ -65,8 +65,8 @@ final class RemoteJournal implements Access {
         return state;
     }
 
-    private CompletableFuture<Appended> append(byte[] entry, long deadlineNanos) {
-        return ask(new Request(CallKind.APPEND, entry, deadlineNanos), first, 0).thenApply(Appended::decode);
+    private CompletableFuture<AppendedEntry> append(byte[] entry, long deadlineNanos) {
+        return ask(new Request(CallKind.APPEND, entry, deadlineNanos), first, 0).thenApply(AppendedEntry::decode);
     }
 
     /** @param asked so many have refused or not answered, one after the other */

@@ -45,7 +45,7 @@ public final class ReplicatedJournal implements Extension {
     private boolean started;
     private boolean stopped;
     private @Nullable PeerCalls peers;
-    private @Nullable Serving serving;
+    private @Nullable OpenJournal serving;
     /** While this node's own files cannot be written, and there are others. */
     private @Nullable RemoteJournal remote;
 
@@ -110,25 +110,25 @@ public final class ReplicatedJournal implements Extension {
 
     /** The node id of whom this node takes for the leader; empty before an election and when it is lost. */
     public OptionalInt currentLeader() {
-        Serving now = serving();
+        OpenJournal now = serving();
         return now == null ? OptionalInt.empty() : now.raft().leader();
     }
 
     /** Node ids, as far as this node knows; none while it does not run. */
     public Set<Integer> voters() {
-        Serving now = serving();
+        OpenJournal now = serving();
         return now == null ? Set.of() : Set.copyOf(now.raft().voters());
     }
 
     /** Where the voters' logs end, by node id: this node's, and the others' while it leads. */
     public Map<Integer, Long> logEnds() {
-        Serving now = serving();
+        OpenJournal now = serving();
         return now == null ? Map.of() : now.raft().logEnds();
     }
 
     /** Everything below is committed, as far as this node knows; -1 while it does not run. */
     public long committedBelow() {
-        Serving now = serving();
+        OpenJournal now = serving();
         return now == null ? -1 : now.raft().committedBelow();
     }
 
@@ -151,7 +151,7 @@ public final class ReplicatedJournal implements Extension {
      * when this node does not lead; fails within {@code hand-over-timeout}, and then this node leads on.
      */
     public CompletionStage<Void> handOver(int successor) {
-        Serving now = serving();
+        OpenJournal now = serving();
         return now == null || !isLeader()
                 ? CompletableFuture.completedFuture(null)
                 : now.raft().handOver(successor);
@@ -163,13 +163,13 @@ public final class ReplicatedJournal implements Extension {
      * the same time keep each other from a majority. Does not block.
      */
     public void nodeIsGone(int nodeId) {
-        Serving now = serving();
+        OpenJournal now = serving();
         if (now == null || !now.raft().isFirstBut(nodeId)) return;
         begin(() -> now.raft().succeed(nodeId));
     }
 
     private CompletionStage<Void> change(VoterChange change) {
-        Serving now = serving();
+        OpenJournal now = serving();
         return now == null ? notRunning() : now.leader().changeVoters(change);
     }
 
@@ -177,11 +177,11 @@ public final class ReplicatedJournal implements Extension {
         return CompletableFuture.failedFuture(new JournalUnavailableException("The journal is not running.", null));
     }
 
-    private synchronized @Nullable Serving serving() {
+    private synchronized @Nullable OpenJournal serving() {
         return stopped ? null : serving;
     }
 
-    private synchronized @Nullable Access access() {
+    private synchronized @Nullable JournalAccess access() {
         if (stopped) return null;
         return serving != null ? serving : remote;
     }
@@ -201,7 +201,7 @@ public final class ReplicatedJournal implements Extension {
                 peers = calls;
             }
             if (!open(settings, calls)) return;
-            new Forgetting()
+            new EmptyIdSweep()
                     .lookEvery(
                             settings.tuning().forgetInterval(),
                             () -> isLeader() && usesNewerForms() ? serving() : null,
@@ -225,17 +225,17 @@ public final class ReplicatedJournal implements Extension {
 
     /** False, as {@link #keep}, when the journal was stopped while it opened. */
     private boolean open(JournalSettings settings, PeerCalls calls) throws IOException {
-        CompletableFuture<Serving> kept = new CompletableFuture<>();
+        CompletableFuture<OpenJournal> kept = new CompletableFuture<>();
         AtomicBoolean failed = new AtomicBoolean();
         Consumer<Throwable> logFailed = cause -> {
             // on a thread of its own: closing waits for the one that tells this
             if (failed.compareAndSet(false, true))
                 kept.thenAccept(broken -> begin(() -> openAgain(settings, calls, broken, cause)));
         };
-        Serving opened = Serving.open(
+        OpenJournal opened = OpenJournal.open(
                 settings,
                 calls,
-                new Serving.Around(leadership, () -> leaderKnown.complete(null), logFailed),
+                new OpenJournal.Listeners(leadership, () -> leaderKnown.complete(null), logFailed),
                 gathered(settings),
                 system.dispatcher());
         if (!keep(opened)) return false;
@@ -263,7 +263,7 @@ public final class ReplicatedJournal implements Extension {
      * files are opened again, as a new start of the node would. Meanwhile this node neither leads the journal nor votes, and what
      * runs on it writes and reads through the others.
      */
-    private void openAgain(JournalSettings settings, PeerCalls calls, Serving broken, Throwable cause) {
+    private void openAgain(JournalSettings settings, PeerCalls calls, OpenJournal broken, Throwable cause) {
         LOG.error(
                 "the journal in {} cannot be written ({}): this node does not vote until it can be",
                 settings.folder(),
@@ -286,7 +286,7 @@ public final class ReplicatedJournal implements Extension {
         }
     }
 
-    private boolean takeAway(Serving broken, JournalSettings settings, PeerCalls calls) {
+    private boolean takeAway(OpenJournal broken, JournalSettings settings, PeerCalls calls) {
         List<Integer> others = broken.raft().otherVoters();
         synchronized (this) {
             if (serving != broken) return false;
@@ -306,7 +306,7 @@ public final class ReplicatedJournal implements Extension {
         stop();
     }
 
-    private boolean keep(Serving opened) {
+    private boolean keep(OpenJournal opened) {
         synchronized (this) {
             if (!stopped) {
                 serving = opened;
@@ -321,7 +321,7 @@ public final class ReplicatedJournal implements Extension {
 
     /** Ends it, waiting until the files are closed. What waits to be written fails. Idempotent. */
     public void stop() {
-        Serving now;
+        OpenJournal now;
         RemoteJournal others;
         PeerCalls calls;
         synchronized (this) {
@@ -341,16 +341,16 @@ public final class ReplicatedJournal implements Extension {
     CompletableFuture<Outcome> submit(Operation operation) {
         // who writes events waits for them before it writes more, and a repeat is recognised
         if (operation instanceof Operation.Write) return whicheverServes(access -> access.submit(operation));
-        Access now = access();
+        JournalAccess now = access();
         return now == null ? notRunning() : now.submit(operation);
     }
 
     /** What was under way when this node's own files failed goes on through the others, and by its own files when they are open again. */
-    private <T> CompletableFuture<T> whicheverServes(Function<Access, CompletableFuture<T>> asked) {
-        Access now = access();
+    private <T> CompletableFuture<T> whicheverServes(Function<JournalAccess, CompletableFuture<T>> asked) {
+        JournalAccess now = access();
         if (now == null) return notRunning();
         return asked.apply(now).exceptionallyCompose(failure -> {
-            Access next = access();
+            JournalAccess next = access();
             return next == null || next == now ? CompletableFuture.failedFuture(failure) : whicheverServes(asked);
         });
     }
@@ -367,7 +367,7 @@ public final class ReplicatedJournal implements Extension {
         return newerForms.getAsBoolean();
     }
 
-    /** See {@link Access#read}. */
+    /** See {@link JournalAccess#read}. */
     CompletableFuture<JournalState> upToDate(String persistenceId) {
         return whicheverServes(access -> access.read(persistenceId));
     }
@@ -384,7 +384,7 @@ public final class ReplicatedJournal implements Extension {
 
     /** What this node has applied, be it old; empty while nothing runs here. */
     JournalState state() {
-        Serving now = serving();
+        OpenJournal now = serving();
         return now == null ? new JournalState() : now.state();
     }
 }

@@ -89,7 +89,7 @@ final class StateFile {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         long forgottenTo = in.readLong();
         return new Contents(
-                forgottenTo, in.available() == 0 ? Map.of() : Map.of(Wire.readText(in), History.readFrom(in)));
+                forgottenTo, in.available() == 0 ? Map.of() : Map.of(FieldEncoding.readText(in), History.readFrom(in)));
     }
 
     private static IOException damaged(Path file, String how, IOException cause) {
@@ -99,7 +99,7 @@ final class StateFile {
     private static byte[] encode(String persistenceId, History history) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        Wire.writeText(out, persistenceId);
+        FieldEncoding.writeText(out, persistenceId);
         history.writeTo(out);
         out.flush();
         return bytes.toByteArray();
@@ -122,7 +122,7 @@ final class StateFile {
             byte[] payload = in.readNBytes(length);
             if (crc(payload) != expected) throw new IOException("a checksum does not match.");
             DataInputStream one = new DataInputStream(new ByteArrayInputStream(payload));
-            String persistenceId = Wire.readText(one);
+            String persistenceId = FieldEncoding.readText(one);
             History history = History.readFrom(one);
             if (!history.isBlank()) histories.put(persistenceId, history);
             count++;

@@ -13,23 +13,24 @@ import java.util.function.Predicate;
  * @param isOpen false: it is watched no more
  * @param failed told once when a vote could not be written
  */
-record VoteWatch(ActorSystem system, JournalSettings settings, Predicate<Serving> isOpen, Consumer<Throwable> failed) {
+record VoteWatch(
+        ActorSystem system, JournalSettings settings, Predicate<OpenJournal> isOpen, Consumer<Throwable> failed) {
 
     /** A candidate asks for votes at least once between two looks, unless the machine is very slow. */
     private static final int IDLE_LOOKS_MAX = 5;
 
-    void begin(Serving watched) {
+    void begin(OpenJournal watched) {
         lookLater(watched, 0);
     }
 
-    private void lookLater(Serving watched, int idleLooks) {
+    private void lookLater(OpenJournal watched, int idleLooks) {
         Duration reopen = settings.tuning().reopenInterval();
         Duration election = settings.tuning().electionTimeoutMax();
         Duration interval = reopen.compareTo(election) > 0 ? reopen : election;
         system.scheduler().scheduleOnce(interval, () -> look(watched, idleLooks), system.dispatcher());
     }
 
-    private void look(Serving watched, int idleLooks) {
+    private void look(OpenJournal watched, int idleLooks) {
         if (!isOpen.test(watched)) return;
         int idle = watched.raft().isIdleCandidate() ? idleLooks + 1 : 0;
         // one that is only slow has space

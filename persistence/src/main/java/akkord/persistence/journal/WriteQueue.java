@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteQueue {
 
     private final JournalSettings.Tuning tuning;
-    private final EntryQueue<Waiting, Appended> queue;
+    private final EntryQueue<Waiting, AppendedEntry> queue;
     private volatile @Nullable String closed;
 
     private record Waiting(Operation operation, int sizeBytes, long deadlineNanos, CompletableFuture<Outcome> done)
@@ -18,12 +18,12 @@ final class WriteQueue {
     /** Brings an entry into the log; see {@link LeaderCalls#append}. */
     @FunctionalInterface
     interface Leader {
-        CompletableFuture<Appended> append(byte[] entry, long deadlineNanos);
+        CompletableFuture<AppendedEntry> append(byte[] entry, long deadlineNanos);
     }
 
-    private record ToLeader(Leader leader) implements EntryQueue.Journey<Waiting, Appended> {
+    private record ToLeader(Leader leader) implements EntryQueue.Journey<Waiting, AppendedEntry> {
         @Override
-        public CompletableFuture<Appended> send(List<Waiting> parts, int sizeBytes) {
+        public CompletableFuture<AppendedEntry> send(List<Waiting> parts, int sizeBytes) {
             List<Operation> operations = parts.stream().map(Waiting::operation).toList();
             // the first has waited longest: what waited behind a lost majority fails soon after it
             return leader.append(
@@ -31,7 +31,7 @@ final class WriteQueue {
         }
 
         @Override
-        public void arrived(List<Waiting> parts, @Nullable Appended appended, @Nullable Throwable failure) {
+        public void arrived(List<Waiting> parts, @Nullable AppendedEntry appended, @Nullable Throwable failure) {
             for (int i = 0; i < parts.size(); i++) {
                 CompletableFuture<Outcome> done = parts.get(i).done();
                 if (appended != null) done.complete(appended.outcomes().get(i));

@@ -60,7 +60,7 @@ public final class LogCompaction {
     /** How often the log was cut: what was read before may not be in it any more. */
     private int cuts;
 
-    private @Nullable Replacement undeleted;
+    private @Nullable SegmentReplacement undeleted;
 
     LogCompaction(PartitionLog log, LogEnvironment environment, String noteName) {
         this.log = log;
@@ -117,7 +117,7 @@ public final class LogCompaction {
      *
      * @throws akkord.protocol.partition.DamagedLogException this log cannot be compacted
      */
-    public @Nullable CompactionResult run(Owner owner, CompactionMeans means) throws IOException {
+    public @Nullable CompactionResult run(Owner owner, CompactionBudget budget) throws IOException {
         deleteFormer();
         log.checkpoint();
         RecoveryPoint point;
@@ -136,7 +136,7 @@ public final class LogCompaction {
         Cleanable cleanable = look(start.state(), Math.min(start.lastStableOffset(), limit));
         if (!isDue(cleanable)) return null;
         try {
-            return compact(start, cleanable, owner, means);
+            return compact(start, cleanable, owner, budget);
         } catch (NoSuchFileException | OffsetOutOfRangeException gone) {
             // retention was there first
             if (wasCutSince(start) || log.logStartOffset() > start.state().logStartOffset()) return null;
@@ -164,14 +164,14 @@ public final class LogCompaction {
         }
     }
 
-    private @Nullable CompactionResult compact(Start start, Cleanable cleanable, Owner owner, CompactionMeans means)
+    private @Nullable CompactionResult compact(Start start, Cleanable cleanable, Owner owner, CompactionBudget budget)
             throws IOException {
         long from = cleanable.from();
         KeyOffsets keys = new KeyOffsets(
-                means.keyBytesMax(), means.keyLoad(), from, cleanable.below() - from, new SplittableRandom());
-        RecordSieve sieve = new RecordSieve(means.decompressedBytesMax());
+                budget.keyBytesMax(), budget.keyLoad(), from, cleanable.below() - from, new SplittableRandom());
+        RecordSieve sieve = new RecordSieve(budget.decompressedBytesMax());
         List<ClosedSegment> segments = ClosedSegment.upTo(start.state(), cleanable.below());
-        long mappedBelow = map(segments, cleanable, keys, sieve, means);
+        long mappedBelow = map(segments, cleanable, keys, sieve, budget);
         List<ClosedSegment> concerned =
                 segments.stream().filter(one -> one.baseOffset() < mappedBelow).toList();
         Survivors survivors = new Survivors(
@@ -189,7 +189,8 @@ public final class LogCompaction {
             long bytes = group.stream().mapToLong(ClosedSegment::bytes).sum();
             before += bytes;
             survivors.intoOneSegment(bytes);
-            Replacement replacement = rewritten(group, start.cuts(), means).write(survivors, log.reader());
+            SegmentReplacement replacement =
+                    rewritten(group, start.cuts(), budget).write(survivors, log.reader());
             if (replacement != null && !replace(replacement, start.cuts(), owner)) return null;
             after += replacement == null ? bytes : replacement.fresh().size();
         }
@@ -204,22 +205,22 @@ public final class LogCompaction {
         return now.cleanupPolicy().deletes() && now.retentionMillis() >= 0 ? now.segmentMillis() : Long.MAX_VALUE;
     }
 
-    private RewrittenSegment rewritten(List<ClosedSegment> group, int cutsBefore, CompactionMeans means) {
-        return new RewrittenSegment(former -> begin(former, cutsBefore), environment.force(), group, means);
+    private RewrittenSegment rewritten(List<ClosedSegment> group, int cutsBefore, CompactionBudget budget) {
+        return new RewrittenSegment(former -> begin(former, cutsBefore), environment.force(), group, budget);
     }
 
     /**
      * Not in a log that was closed or cut meanwhile: who opens or empties a log removes such notes, and without one the next
      * start would take half a segment for a finished one.
      */
-    private Replacement begin(List<Segment> former, int cutsBefore) throws IOException {
-        Path fresh = Replacement.note(environment.force(), folder, former.get(0));
-        Replacement begun = null;
+    private SegmentReplacement begin(List<Segment> former, int cutsBefore) throws IOException {
+        Path fresh = SegmentReplacement.note(environment.force(), folder, former.get(0));
+        SegmentReplacement begun = null;
         try {
             synchronized (log) {
                 if (log.isClosed() || cuts != cutsBefore)
                     throw new IOException(folder + " was closed or cut while it was compacted");
-                begun = Replacement.begin(
+                begun = SegmentReplacement.begin(
                         environment.files(),
                         environment.force(),
                         fresh,
@@ -228,7 +229,7 @@ public final class LogCompaction {
                 return begun;
             }
         } finally {
-            if (begun == null) Replacement.forget(fresh);
+            if (begun == null) SegmentReplacement.forget(fresh);
         }
     }
 
@@ -238,13 +239,13 @@ public final class LogCompaction {
             Cleanable cleanable,
             KeyOffsets keys,
             RecordSieve sieve,
-            CompactionMeans means)
+            CompactionBudget budget)
             throws IOException {
         Mapping mapping = new Mapping(keys, cleanable.from(), cleanable.below());
         for (ClosedSegment one : segments) {
             if (one.endOffset() <= cleanable.from() || mapping.isFull()) continue;
             AbortedBatches aborted = new AbortedBatches(log.reader(), one.endOffset());
-            try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), means.halfBuffer(), means.rate())) {
+            try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), budget.halfBuffer(), budget.rate())) {
                 while (scan.next() && !mapping.isFull()) {
                     ByteBuffer batches = scan.batches();
                     boolean isAborted = aborted.has(batches, scan.at());
@@ -291,7 +292,7 @@ public final class LogCompaction {
     }
 
     /** False if the log is not the one any more that was read. */
-    private boolean replace(Replacement replacement, int cutsBefore, Owner owner) throws IOException {
+    private boolean replace(SegmentReplacement replacement, int cutsBefore, Owner owner) throws IOException {
         boolean replaced = false;
         try {
             replaced = owner.inTurn(any -> decide(replacement, cutsBefore));
@@ -302,7 +303,7 @@ public final class LogCompaction {
         return replaced;
     }
 
-    private boolean decide(Replacement replacement, int cutsBefore) throws IOException {
+    private boolean decide(SegmentReplacement replacement, int cutsBefore) throws IOException {
         synchronized (log) {
             log.usable();
             if (cuts != cutsBefore || !replacement.fits(log.state())) return false;
@@ -314,7 +315,7 @@ public final class LogCompaction {
 
     /** In the background; whoever waits for the log waits for one file at most. */
     private void deleteFormer() throws IOException {
-        Replacement due;
+        SegmentReplacement due;
         synchronized (log) {
             due = undeleted;
         }
@@ -322,7 +323,7 @@ public final class LogCompaction {
     }
 
     /** Not of a log that was closed or cut meanwhile: what has these names by now may be another's, or new. */
-    private boolean mayDelete(Replacement due, Segment former) throws IOException {
+    private boolean mayDelete(SegmentReplacement due, Segment former) throws IOException {
         synchronized (log) {
             if (undeleted != due || log.isClosed()) return false;
             former.delete();
@@ -330,7 +331,7 @@ public final class LogCompaction {
         }
     }
 
-    private void deleted(Replacement due) {
+    private void deleted(SegmentReplacement due) {
         synchronized (log) {
             if (undeleted == due) undeleted = null;
         }

@@ -74,7 +74,7 @@ public final class PartitionLog {
         Path folder = LogFolder.of(environment, partition, topicId);
         Force force = environment.force();
         String noteName = LogFiles.noteName(partition, topicId);
-        Emptying.finish(environment, folder, noteName);
+        FullTruncation.finish(environment, folder, noteName);
         RecoveryPoint point = environment.recoveryPoints().opening(noteName, folder);
         Recovery recovery = new Recovery(environment, folder, settings.indexIntervalBytes(), point);
         LogState state = recovery.run();
@@ -335,7 +335,8 @@ public final class PartitionLog {
         compaction.cutting(offset);
         progress.named();
         try {
-            state = Emptying.run(environment, folder, noteName, state, epochs, offset, settings.indexIntervalBytes());
+            state = FullTruncation.run(
+                    environment, folder, noteName, state, epochs, offset, settings.indexIntervalBytes());
             start.nothingIsDue();
         } catch (IOException halfDone) {
             // no checkpoint may name what is gone by now

@@ -136,7 +136,7 @@ final class Recovery {
     private List<Segment> open() throws IOException {
         NavigableMap<Long, Segment> found = new TreeMap<>();
         List<Path> aborted = new ArrayList<>(0);
-        for (Path file : Replacement.finish(folder, force)) {
+        for (Path file : SegmentReplacement.finish(folder, force)) {
             long base = LogFiles.baseOffset(file);
             if (base >= 0) found.put(base, Segment.open(files, force, file, indexIntervalBytes));
             else if (LogFiles.offset(file, LogFiles.ABORTED_SUFFIX) >= 0) aborted.add(file);

@@ -20,28 +20,28 @@ final class RewrittenSegment {
     private final Beginning beginning;
     private final Force force;
     private final List<ClosedSegment> group;
-    private final CompactionMeans means;
+    private final CompactionBudget budget;
     private final ByteBuffer out;
-    private @Nullable Replacement replacement;
+    private @Nullable SegmentReplacement replacement;
     private long unforced;
 
     /** Begins to replace closed neighbours. */
     @FunctionalInterface
     interface Beginning {
-        Replacement of(List<Segment> former) throws IOException;
+        SegmentReplacement of(List<Segment> former) throws IOException;
     }
 
-    RewrittenSegment(Beginning beginning, Force force, List<ClosedSegment> group, CompactionMeans means) {
+    RewrittenSegment(Beginning beginning, Force force, List<ClosedSegment> group, CompactionBudget budget) {
         this.beginning = beginning;
         this.force = force;
         this.group = group;
-        this.means = means;
-        this.out = ByteBuffer.allocate(means.halfBuffer());
+        this.budget = budget;
+        this.out = ByteBuffer.allocate(budget.halfBuffer());
     }
 
     /** What is to take the place of the group; null if that can stay as it is. After an exception nothing is left of it. */
     @Nullable
-    Replacement write(Survivors survivors, LogReader log) throws IOException {
+    SegmentReplacement write(Survivors survivors, LogReader log) throws IOException {
         try {
             if (group.size() > 1) begin();
             for (ClosedSegment one : group) copy(one, survivors, log);
@@ -71,7 +71,7 @@ final class RewrittenSegment {
     private void copy(ClosedSegment one, Survivors survivors, LogReader log) throws IOException {
         boolean isLast = one == group.get(group.size() - 1);
         AbortedBatches aborted = new AbortedBatches(log, one.endOffset());
-        try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), means.halfBuffer(), means.rate())) {
+        try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), budget.halfBuffer(), budget.rate())) {
             while (scan.next()) {
                 ByteBuffer batches = scan.batches();
                 switch (survivors.of(batches, scan.at(), aborted.has(batches, scan.at()))) {
@@ -106,7 +106,7 @@ final class RewrittenSegment {
     /** What stands before the first change is taken over as it is. */
     private void beginAt(ClosedSegment from, long position) throws IOException {
         begin();
-        try (SegmentScan before = new SegmentScan(from.segment(), position, means.halfBuffer(), means.rate())) {
+        try (SegmentScan before = new SegmentScan(from.segment(), position, budget.halfBuffer(), budget.rate())) {
             while (before.next()) keep(before.batches(), before.at(), before.size());
         }
     }
@@ -129,11 +129,11 @@ final class RewrittenSegment {
     }
 
     private void append(ByteBuffer batches, int bytes) throws IOException {
-        Replacement into = replacement;
+        SegmentReplacement into = replacement;
         if (into == null) throw new IllegalStateException("nothing was begun");
         if (into.fresh().size() > Integer.MAX_VALUE - bytes)
             throw new IOException(into.fresh().path() + " would be larger than 2 GiB");
-        means.rate().take(bytes);
+        budget.rate().take(bytes);
         into.fresh().append(new ByteBuffer[] {batches}, bytes);
         unforced += bytes;
         if (unforced < UNFORCED_BYTES_MAX) return;

@@ -52,7 +52,7 @@ final class LeaderQueueTest {
     }
 
     private static List<Long> numbers(CompletableFuture<byte[]> answer) {
-        return Appended.decode(answer.join()).outcomes().stream()
+        return AppendedEntry.decode(answer.join()).outcomes().stream()
                 .map(Outcome::highestSequenceNr)
                 .toList();
     }
@@ -73,7 +73,7 @@ final class LeaderQueueTest {
         assertThat(numbers(second)).containsExactly(2L, 3L);
         assertThat(numbers(barrier)).isEmpty();
         assertThat(numbers(third)).containsExactly(4L);
-        assertThat(Appended.decode(barrier.join()).index()).isEqualTo(8);
+        assertThat(AppendedEntry.decode(barrier.join()).index()).isEqualTo(8);
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class WriteQueueTest {
 
     private final List<List<Operation>> entries = new ArrayList<>();
-    private final Queue<CompletableFuture<Appended>> unanswered = new ArrayDeque<>();
+    private final Queue<CompletableFuture<AppendedEntry>> unanswered = new ArrayDeque<>();
     private final Queue<Runnable> gathering = new ArrayDeque<>();
     private final WriteQueue queue = new WriteQueue(
             this::append,
@@ -28,13 +28,13 @@ final class WriteQueueTest {
                     .tuning(),
             gathering::add);
 
-    private CompletableFuture<Appended> append(byte[] entry, long deadlineNanos) {
+    private CompletableFuture<AppendedEntry> append(byte[] entry, long deadlineNanos) {
         try {
             entries.add(Entry.decode(entry));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        CompletableFuture<Appended> answer = new CompletableFuture<>();
+        CompletableFuture<AppendedEntry> answer = new CompletableFuture<>();
         unanswered.add(answer);
         return answer;
     }
@@ -47,7 +47,7 @@ final class WriteQueueTest {
 
     private void answer() {
         int size = entries.get(entries.size() - 1).size();
-        unanswered.remove().complete(new Appended(1, Collections.nCopies(size, new Outcome(true, 1))));
+        unanswered.remove().complete(new AppendedEntry(1, Collections.nCopies(size, new Outcome(true, 1))));
     }
 
     private List<Integer> sizes() {

@@ -169,15 +169,15 @@ final class CompactionHistoryTest {
         log.force();
         for (Keyed one : committed.values()) if (one.value() == null) met.putIfAbsent(one.offset(), nowMillis);
         if (crashes) force.strikeAt(random.nextInt(25), data, after, random);
-        CompactionMeans means =
-                new CompactionMeans(memory, 0.9, random.nextInt(20_000), 1 << 20, DiskRate.of(() -> Double.MAX_VALUE));
+        CompactionBudget budget =
+                new CompactionBudget(memory, 0.9, random.nextInt(20_000), 1 << 20, DiskRate.of(() -> Double.MAX_VALUE));
         LogCompaction.Owner owner = new LogCompaction.Owner() {
             @Override
             public <T> T inTurn(LogCompaction.Step<T> step) throws IOException {
                 return step.run(stable());
             }
         };
-        CompactionResult result = log.compaction().run(owner, means);
+        CompactionResult result = log.compaction().run(owner, budget);
         if (force.struck) {
             node.close();
             LogFixture.remove(data);

@@ -48,7 +48,7 @@ class CompactionMeanwhileTest {
         @Override
         public void file(Path path, FileChannel channel) {
             boolean isCompacted = LogFiles.baseOffset(path) >= 0 && LogFiles.rounds(path) > 0;
-            if (isCompacted && !Files.exists(LogFiles.beside(path, Replacement.NOTE_SUFFIX))) unnoted.add(path);
+            if (isCompacted && !Files.exists(LogFiles.beside(path, SegmentReplacement.NOTE_SUFFIX))) unnoted.add(path);
         }
 
         @Override
@@ -61,7 +61,7 @@ class CompactionMeanwhileTest {
 
         private static boolean hasNote(Path path) throws IOException {
             try (Stream<Path> files = Files.list(path)) {
-                return files.anyMatch(file -> file.toString().endsWith(Replacement.NOTE_SUFFIX));
+                return files.anyMatch(file -> file.toString().endsWith(SegmentReplacement.NOTE_SUFFIX));
             }
         }
     }
@@ -97,8 +97,8 @@ class CompactionMeanwhileTest {
         return new Keyed(offset, "k" + offset % KEYS, "v" + offset, 1000 + offset);
     }
 
-    private static @Nullable CompactionResult compact(PartitionLog log, CompactionMeans means) throws IOException {
-        return log.compaction().run(new Before(log, -1, () -> {}), means);
+    private static @Nullable CompactionResult compact(PartitionLog log, CompactionBudget budget) throws IOException {
+        return log.compaction().run(new Before(log, -1, () -> {}), budget);
     }
 
     private static void assertLatestIsThere(PartitionLog log, long end) throws IOException {
@@ -168,8 +168,8 @@ class CompactionMeanwhileTest {
                 if (reads[0]++ == 1) cut(log, 50);
                 return Double.MAX_VALUE;
             });
-            CompactionMeans means = new CompactionMeans(1 << 20, 0.9, 1 << 16, 1 << 20, rate);
-            assertThat(compact(log, means)).isNull();
+            CompactionBudget budget = new CompactionBudget(1 << 20, 0.9, 1 << 16, 1 << 20, rate);
+            assertThat(compact(log, budget)).isNull();
             assertThat(log.logEndOffset()).isEqualTo(50);
             write(log, 75);
             assertThat(compact(log, CompactionTest.MEANS)).isNotNull();
@@ -242,11 +242,11 @@ class CompactionMeanwhileTest {
                     Keyed deletion = new Keyed(1, "gone", null, 2);
                     log.append(new ByteBuffer[] {KeyedRecords.batch(List.of(deletion), BatchCompression.NONE, 0)}, 0);
                 }
-                CompactionMeans means =
-                        new CompactionMeans(1 << 20, 0.9, 1 << 16, batchBytesMax, DiskRate.of(() -> Double.MAX_VALUE));
+                CompactionBudget budget =
+                        new CompactionBudget(1 << 20, 0.9, 1 << 16, batchBytesMax, DiskRate.of(() -> Double.MAX_VALUE));
                 for (int pass = 0; pass < 4; pass++) {
                     write(log, 50);
-                    compact(log, means);
+                    compact(log, budget);
                     assertThat(KeyedRecords.committed(log, 0, log.logEndOffset()))
                             .as("with " + batchBytesMax + " bytes for a batch, pass " + pass)
                             .filteredOn(one -> one.key().equals("gone"))

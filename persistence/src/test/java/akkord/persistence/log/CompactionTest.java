@@ -35,8 +35,8 @@ class CompactionTest {
     private static final int KEYS = 9;
     private static final TopicSettings SETTINGS =
             TestLogs.settings("segment.bytes", "2000", "cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0");
-    static final CompactionMeans MEANS =
-            new CompactionMeans(1 << 20, 0.9, 1 << 16, 1 << 20, DiskRate.of(() -> Double.MAX_VALUE));
+    static final CompactionBudget MEANS =
+            new CompactionBudget(1 << 20, 0.9, 1 << 16, 1 << 20, DiskRate.of(() -> Double.MAX_VALUE));
 
     @TempDir
     Path folder;
@@ -115,7 +115,7 @@ class CompactionTest {
                     assertLatestIsThere(log, what);
                     assertThat(Files.list(log.folder()).map(Path::toString))
                             .as(what)
-                            .noneMatch(file -> file.endsWith(Replacement.NOTE_SUFFIX));
+                            .noneMatch(file -> file.endsWith(SegmentReplacement.NOTE_SUFFIX));
                 }
             }
             LogFixture.remove(crashed);

@@ -127,7 +127,7 @@ class RecordSearchTest {
         };
         // it was told that all is committed up to there
         decidedBelow = log.logEndOffset();
-        log.compaction().run(owner, new CompactionMeans(1 << 20, 0.9, 100, 1 << 20, UNBOUNDED));
+        log.compaction().run(owner, new CompactionBudget(1 << 20, 0.9, 100, 1 << 20, UNBOUNDED));
         Set<Long> left = KeyedRecords.committed(log, log.logStartOffset(), stable()).stream()
                 .map(KeyedRecords.Keyed::offset)
                 .collect(Collectors.toSet());

@@ -8,7 +8,7 @@ import akkord.actors.group.GroupContext;
 import akkord.actors.group.GroupCoordinator;
 import akkord.actors.group.GroupDirectory;
 import akkord.actors.group.GroupSettings;
-import akkord.actors.group.Wakings;
+import akkord.actors.group.WakeCounts;
 import akkord.actors.group.core.GroupLimits;
 import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.config.GroupConfigs;
@@ -144,7 +144,7 @@ final class GroupPlane {
                 share -> shares.access().tell(share, new ShareCommand.Forget(system.ignoreRef())),
                 metadata::image,
                 groupConfigs(),
-                new Wakings(),
+                new WakeCounts(),
                 () -> transactions,
                 new ApplicationTopics(controller));
         LeftoverSweep leftovers = new LeftoverSweep(

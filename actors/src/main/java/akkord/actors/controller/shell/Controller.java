@@ -18,11 +18,11 @@ import akkord.actors.controller.DecisionEvents;
 import akkord.actors.controller.Deltas;
 import akkord.actors.controller.EventParts;
 import akkord.actors.controller.Outcomes;
+import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
 import akkord.actors.gather.Gatherer;
 import akkord.actors.gather.Journaled;
 import akkord.actors.gather.Self;
-import akkord.actors.gather.Writing;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.ControllerCommand.ElectLeaders;
 import akkord.protocol.controller.ControllerCommand.Question;
@@ -57,7 +57,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
 
     private final ActorContext<Object> actor;
     private final ControllerCore core;
-    private final DecisionEvents story;
+    private final DecisionEvents decisionEvents;
     private final Subscribers subscribers;
     private final int nodeId;
     private final Map<Class<?>, Row<?, ?>> rows = new HashMap<>();
@@ -67,7 +67,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
         this.actor = self.actor();
         this.subscribers = new Subscribers(new UpdatePacking(actor.getSystem()));
         this.nodeId = context.nodeId();
-        this.story = new DecisionEvents(context.events(), SteadyTime::millis);
+        this.decisionEvents = new DecisionEvents(context.events(), SteadyTime::millis);
         SecureRandom random = new SecureRandom();
         this.core = new ControllerCore(new ControllerRules(
                 nodeId, context.settings(), ControllerLimits.from(config), TopicId::random, random::nextLong));
@@ -116,7 +116,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
 
     @Override
     @SuppressWarnings("ReferenceEquality") // the same message, not an equal one
-    public Writing<ControllerEvent> decide(ControllerState state, List<?> messages) {
+    public DecidedWrite<ControllerEvent> decide(ControllerState state, List<?> messages) {
         Together together = new Together(state);
         beginIfNeeded(state).forEach(together::add);
         Map<Integer, Subscribe> latest = new HashMap<>();
@@ -127,7 +127,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
             boolean isRepeated = command instanceof Subscribe subscribe && latest.get(subscribe.nodeId()) != subscribe;
             if (!isRepeated) decide((ControllerCommand) command, together);
         }
-        return new Writing<>(together.parts(), together::tell, false);
+        return new DecidedWrite<>(together.parts(), together::tell, false);
     }
 
     private void decide(ControllerCommand command, Together together) {
@@ -196,7 +196,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
     private void publish(ControllerEvent event, ControllerState before, ControllerState after) {
         event.changedParts().removedNodes().forEach(subscribers::remove);
         Deltas.of(event, after, nodeId).ifPresent(update -> subscribers.send(update, after.featureLevel()));
-        story.tell(event, before);
+        decisionEvents.tell(event, before);
     }
 
     private void subscribe(Subscribe command, ControllerState state) {

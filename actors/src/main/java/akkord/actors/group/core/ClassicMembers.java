@@ -39,7 +39,7 @@ final class ClassicMembers {
     private final ConsumerTimeline timeline;
     private final Liveness liveness;
     private final Migration migration;
-    private final Joining classic;
+    private final JoinRules classic;
     private final Function<String, String> memberIds;
     private final Supplier<MetadataImage> metadata;
     private final Reconciliation reconciliation;
@@ -57,7 +57,7 @@ final class ClassicMembers {
             ConsumerTimeline timeline,
             Liveness liveness,
             Migration migration,
-            Joining classic,
+            JoinRules classic,
             Function<String, String> memberIds,
             Supplier<MetadataImage> metadata) {
         this.state = state;
@@ -171,7 +171,7 @@ final class ClassicMembers {
         if (other)
             targets.renew(
                     List.of("member " + ConsumerTimeline.name(said) + " joins by the classic protocol"
-                            + Joining.because(join)),
+                            + JoinRules.because(join)),
                     now);
         else targets.review(now);
         ConsumerMember after = step(member(said.id()), join, now);

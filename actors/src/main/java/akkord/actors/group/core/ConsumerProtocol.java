@@ -21,7 +21,7 @@ final class ConsumerProtocol {
             Outbox out,
             Rebalance rebalance,
             RebalanceTimeline rebalances,
-            Joining joining,
+            JoinRules joining,
             Function<String, String> memberIds,
             Supplier<MetadataImage> metadata,
             GroupConfigs configs) {

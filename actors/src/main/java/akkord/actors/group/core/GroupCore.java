@@ -38,7 +38,7 @@ public final class GroupCore {
     private final GroupState state = new GroupState();
     private final Outbox out = new Outbox(state);
     private final Rebalance rebalance;
-    private final Joining joining;
+    private final JoinRules joining;
     private final Membership membership;
     private final Offsets offsets;
     private final TransactionalCommits transactionalCommits;
@@ -71,7 +71,7 @@ public final class GroupCore {
         this.metadata = metadata;
         RebalanceTimeline timeline = new RebalanceTimeline(group, out);
         rebalance = new Rebalance(state, limits, out, timeline);
-        joining = new Joining(state, limits, out, rebalance, timeline, memberIds);
+        joining = new JoinRules(state, limits, out, rebalance, timeline, memberIds);
         membership = new Membership(state, out, rebalance, timeline);
         makeConsumers = () -> new ConsumerProtocol(
                 group, state, limits, out, rebalance, timeline, joining, memberIds, metadata, configs);

@@ -84,7 +84,7 @@ final class Membership {
     }
 
     private @Nullable Refusal problem(String memberId, @Nullable String instanceId, int generation) {
-        Refusal why = Joining.identityProblem(state.roster(), memberId, instanceId);
+        Refusal why = JoinRules.identityProblem(state.roster(), memberId, instanceId);
         if (why != null) return why;
         // its last generation was an epoch of its own
         boolean isFormer = state.rejoining() && generation < state.generation();
@@ -111,7 +111,7 @@ final class Membership {
                 leaver.memberId().isEmpty() ? roster.findInstance(leaver.instanceId()) : roster.find(leaver.memberId());
         Refusal why = leaver.memberId().isEmpty()
                 ? null
-                : Joining.identityProblem(roster, leaver.memberId(), leaver.instanceId());
+                : JoinRules.identityProblem(roster, leaver.memberId(), leaver.instanceId());
         if (why != null) return why;
         if (member == null) return MemberRefusals.unknownMember(leaver.memberId());
         member.left(now);

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** What the rules of streams groups lead to, as events and effects of the group. */
-final class StreamsProtocol implements StreamsPort, StreamsPort.Story {
+final class StreamsProtocol implements StreamsPort, StreamsPort.Timeline {
 
     private final GroupState state;
     private final Outbox out;
@@ -76,7 +76,7 @@ final class StreamsProtocol implements StreamsPort, StreamsPort.Story {
     }
 
     @Override
-    public Story story() {
+    public Timeline timeline() {
         return this;
     }
 

@@ -16,9 +16,13 @@ final class JoinRules {
     private final TransactionOutbox out;
     private final TransactionRefusals refusals;
     private final Registration registration;
-    private final Attendance attendance;
+    private final JoinedParticipants attendance;
 
-    JoinRules(TransactionOutbox out, TransactionRefusals refusals, Registration registration, Attendance attendance) {
+    JoinRules(
+            TransactionOutbox out,
+            TransactionRefusals refusals,
+            Registration registration,
+            JoinedParticipants attendance) {
         this.out = out;
         this.refusals = refusals;
         this.registration = registration;
@@ -45,7 +49,7 @@ final class JoinRules {
     }
 
     private void begin(List<TopicIdPartition> partitions, List<String> groups, long now) {
-        Attendance.Expected expected = attendance.begin();
+        JoinedParticipants.Expected expected = attendance.begin();
         Set<TopicIdPartition> allPartitions = new LinkedHashSet<>(partitions);
         allPartitions.addAll(expected.partitions());
         Set<String> allGroups = new LinkedHashSet<>(groups);

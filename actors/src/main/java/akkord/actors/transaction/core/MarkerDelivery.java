@@ -21,7 +21,7 @@ final class MarkerDelivery {
 
     private final String transactionalId;
     private final TransactionOutbox out;
-    private final Attendance attendance;
+    private final JoinedParticipants attendance;
     private final MarkerPace pace;
     private final Set<TopicIdPartition> partitions = new LinkedHashSet<>();
     private final Set<String> groups = new LinkedHashSet<>();
@@ -30,7 +30,7 @@ final class MarkerDelivery {
     private long beganAtMillis;
     private boolean isSaid;
 
-    MarkerDelivery(String transactionalId, TransactionOutbox out, Attendance attendance, MarkerPace pace) {
+    MarkerDelivery(String transactionalId, TransactionOutbox out, JoinedParticipants attendance, MarkerPace pace) {
         this.transactionalId = transactionalId;
         this.out = out;
         this.attendance = attendance;

@@ -31,7 +31,7 @@ public final class TransactionCore {
     private final TransactionLimits limits;
     private final TransactionOutbox out;
     private final Registration registration;
-    private final Attendance attendance = new Attendance();
+    private final JoinedParticipants attendance = new JoinedParticipants();
     private final FreshProducerIds ids;
     private final MarkerDelivery markers;
     private final EndRules ending;

@@ -37,11 +37,11 @@ public final class StreamsCoordination {
             StreamsGroup group, StreamsPort port, Supplier<StreamsLimits> limits, Supplier<MetadataImage> metadata) {
         this.group = group;
         this.port = port;
-        StreamsStory story = new StreamsStory(group, port);
-        targets = new StreamsTargets(group, port, limits, story, reports, metadata);
-        members = new StreamsMembers(group, port, limits, targets, story, reports, liveness);
+        StreamsTimeline timeline = new StreamsTimeline(group, port);
+        targets = new StreamsTargets(group, port, limits, timeline, reports, metadata);
+        members = new StreamsMembers(group, port, limits, targets, timeline, reports, liveness);
         StreamsAnswers answers = new StreamsAnswers(group, limits, targets);
-        heartbeats = new StreamsHeartbeats(group, port, limits, targets, members, story, reports, liveness, answers);
+        heartbeats = new StreamsHeartbeats(group, port, limits, targets, members, timeline, reports, liveness, answers);
     }
 
     public void heartbeat(StreamsHeartbeat beat, Consumer<StreamsHeartbeatSeen> to, long nowMillis) {

@@ -23,7 +23,7 @@ final class StreamsHeartbeats {
     private final Supplier<StreamsLimits> limits;
     private final StreamsTargets targets;
     private final StreamsMembers members;
-    private final StreamsStory story;
+    private final StreamsTimeline timeline;
     private final StreamsReports reports;
     private final Liveness liveness;
     private final StreamsAnswers answers;
@@ -35,7 +35,7 @@ final class StreamsHeartbeats {
             Supplier<StreamsLimits> limits,
             StreamsTargets targets,
             StreamsMembers members,
-            StreamsStory story,
+            StreamsTimeline timeline,
             StreamsReports reports,
             Liveness liveness,
             StreamsAnswers answers) {
@@ -44,7 +44,7 @@ final class StreamsHeartbeats {
         this.limits = limits;
         this.targets = targets;
         this.members = members;
-        this.story = story;
+        this.timeline = timeline;
         this.reports = reports;
         this.liveness = liveness;
         this.answers = answers;
@@ -109,7 +109,7 @@ final class StreamsHeartbeats {
         StreamsMember member = StreamsMember.fresh(beat.memberId(), beat.instanceId(), StreamsProfile.BLANK.with(beat));
         port.keep(member);
         hear(member, beat, now);
-        targets.joined(story.name(member) + " joined", now);
+        targets.joined(timeline.name(member) + " joined", now);
     }
 
     /**
@@ -137,7 +137,7 @@ final class StreamsHeartbeats {
 
     private void update(StreamsMember known, StreamsMember said, boolean otherTopology, long now) {
         if (!otherTopology && said.profile().worksAs(known.profile())) targets.review(now);
-        else targets.renew(List.of(story.name(said) + " has changed"), now);
+        else targets.renew(List.of(timeline.name(said) + " has changed"), now);
     }
 
     private @Nullable Refusal problem(StreamsHeartbeat beat) {
@@ -180,7 +180,7 @@ final class StreamsHeartbeats {
         StreamsMember after = reconciliation.next(before, obeys);
         if (!after.equals(before)) {
             port.keep(after);
-            story.moved(before, after, now);
+            timeline.moved(before, after, now);
         }
         if (after.toldIn() != before.toldIn()) {
             reports.told(id);
@@ -189,6 +189,6 @@ final class StreamsHeartbeats {
         StreamsHeartbeatSeen answer = answers.to(after, beat, now);
         liveness.expectHeartbeat(id, answer.heartbeatIntervalMillis());
         port.answer(to, answer);
-        story.endIfSettled(now);
+        timeline.endIfSettled(now);
     }
 }

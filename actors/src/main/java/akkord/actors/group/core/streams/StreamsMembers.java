@@ -19,7 +19,7 @@ final class StreamsMembers {
     private final StreamsPort port;
     private final Supplier<StreamsLimits> limits;
     private final StreamsTargets targets;
-    private final StreamsStory story;
+    private final StreamsTimeline timeline;
     private final StreamsReports reports;
     private final Liveness liveness;
 
@@ -28,21 +28,21 @@ final class StreamsMembers {
             StreamsPort port,
             Supplier<StreamsLimits> limits,
             StreamsTargets targets,
-            StreamsStory story,
+            StreamsTimeline timeline,
             StreamsReports reports,
             Liveness liveness) {
         this.group = group;
         this.port = port;
         this.limits = limits;
         this.targets = targets;
-        this.story = story;
+        this.timeline = timeline;
         this.reports = reports;
         this.liveness = liveness;
     }
 
     /** After a restart of the coordinator. */
     void recovered(long now) {
-        story.recovered();
+        timeline.recovered();
         targets.recovered(now);
         heardAll(now);
         for (StreamsMember member : group.all()) if (!group.settled(member.id())) mustObey(member, now);
@@ -82,15 +82,15 @@ final class StreamsMembers {
         if (last.memberEpoch() == StreamsHeartbeat.LEAVES_FOR_NOW) leaveForNow(member, now);
         else {
             drop(member, now, now);
-            targets.renew(List.of(story.name(member) + " left"), now);
+            targets.renew(List.of(timeline.name(member) + " left"), now);
         }
         port.answer(to, StreamsHeartbeatSeen.left(last.memberId(), last.memberEpoch()));
-        story.endIfSettled(now);
+        timeline.endIfSettled(now);
     }
 
     /** Its place is kept for as long as a session lasts. */
     private void leaveForNow(StreamsMember member, long now) {
-        story.gone(member, now);
+        timeline.gone(member, now);
         port.keep(member.awayForNow());
         reports.forget(member.id());
         liveness.forget(member.id());
@@ -98,7 +98,7 @@ final class StreamsMembers {
     }
 
     private void drop(StreamsMember member, long sinceMillis, long now) {
-        story.gone(member, sinceMillis);
+        timeline.gone(member, sinceMillis);
         reports.forget(member.id());
         liveness.forget(member.id());
         port.remove(member.id(), now);
@@ -110,13 +110,13 @@ final class StreamsMembers {
         for (StreamsMember member : group.list()) {
             boolean silent = liveness.sessionOver(member.id(), now);
             if (!silent && !liveness.tooSlow(member.id(), now)) continue;
-            reasons.add(story.name(member) + " "
+            reasons.add(timeline.name(member) + " "
                     + (silent ? liveness.silence(member.id(), now) : "did not change its tasks in time"));
             drop(member, liveness.heardMillis(member.id()), now);
         }
         if (!reasons.isEmpty()) {
             targets.renew(reasons, now);
-            story.endIfSettled(now);
+            timeline.endIfSettled(now);
         }
         targets.timePassed(now);
     }

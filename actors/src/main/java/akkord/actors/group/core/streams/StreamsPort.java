@@ -36,10 +36,10 @@ public interface StreamsPort {
     void makeTopics(List<InternalTopic> topics);
 
     /** What people are told of the rebalances of the group. */
-    Story story();
+    Timeline timeline();
 
-    /** The story of a group's rebalances, in partitions that its members read. */
-    interface Story {
+    /** The timeline of a group's rebalances, in partitions that its members read. */
+    interface Timeline {
 
         /** One begins, or has one more reason. */
         void begin(String reason, long nowMillis);

@@ -36,7 +36,7 @@ final class StreamsTargets {
     private final StreamsGroup group;
     private final StreamsPort port;
     private final Supplier<StreamsLimits> limits;
-    private final StreamsStory story;
+    private final StreamsTimeline timeline;
     private final StreamsReports reports;
     private final Supplier<MetadataImage> metadata;
 
@@ -61,13 +61,13 @@ final class StreamsTargets {
             StreamsGroup group,
             StreamsPort port,
             Supplier<StreamsLimits> limits,
-            StreamsStory story,
+            StreamsTimeline timeline,
             StreamsReports reports,
             Supplier<MetadataImage> metadata) {
         this.group = group;
         this.port = port;
         this.limits = limits;
-        this.story = story;
+        this.timeline = timeline;
         this.reports = reports;
         this.metadata = metadata;
     }
@@ -83,7 +83,7 @@ final class StreamsTargets {
             renew(List.of(reason), nowMillis);
             return;
         }
-        story.begin(reason, nowMillis);
+        timeline.begin(reason, nowMillis);
         if (newcomersDueMillis == NEVER) newcomersDueMillis = nowMillis + wait;
         // an epoch that members can be in
         if (first) setTarget(Map.of(), nowMillis);
@@ -108,7 +108,7 @@ final class StreamsTargets {
         newcomersDueMillis = NEVER;
         if (group.isEmpty()) return;
         renew(List.of(), nowMillis);
-        story.endIfSettled(nowMillis);
+        timeline.endIfSettled(nowMillis);
     }
 
     /** When {@link #timePassed} is to be called; Long.MAX_VALUE: never. */
@@ -130,7 +130,7 @@ final class StreamsTargets {
 
     /** Members are not who they were. @param reasons none: they are known */
     void renew(List<String> reasons, long nowMillis) {
-        reasons.forEach(reason -> story.begin(reason, nowMillis));
+        reasons.forEach(reason -> timeline.begin(reason, nowMillis));
         setTarget(null, nowMillis);
     }
 
@@ -139,11 +139,11 @@ final class StreamsTargets {
         MetadataImage image = metadata.get();
         StreamsTarget former = group.target();
         boolean otherRules = !former.rules().equals(limits.get().rules());
-        if (otherRules) story.begin("the group's settings have changed", nowMillis);
+        if (otherRules) timeline.begin("the group's settings have changed", nowMillis);
         if (image != seen && image.version() >= former.metadataVersion()) {
             seen = image;
             List<String> changes = WantedTopics.changes(former.topics(), topics(image));
-            changes.stream().limit(TOPICS_TOLD_MAX).forEach(change -> story.begin(change, nowMillis));
+            changes.stream().limit(TOPICS_TOLD_MAX).forEach(change -> timeline.begin(change, nowMillis));
             otherRules |= !changes.isEmpty();
         }
         if (otherRules) setTarget(newcomersDueMillis == NEVER ? null : stillThere(former.members()), nowMillis);
@@ -207,7 +207,7 @@ final class StreamsTargets {
                 plan.tasks(),
                 limits.get().rules(),
                 members));
-        story.targetChanged();
+        timeline.targetChanged();
         make(plan, nowMillis);
     }
 

@@ -3,7 +3,7 @@ package akkord.persistence.journal;
 import java.util.concurrent.CompletableFuture;
 
 /** How what runs on this node reaches the journal: by its own files, or through other voters. */
-interface Access {
+interface JournalAccess {
 
     CompletableFuture<Outcome> submit(Operation operation);
 

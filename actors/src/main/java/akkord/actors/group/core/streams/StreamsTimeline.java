@@ -8,37 +8,37 @@ import java.util.Map;
 import java.util.Set;
 
 /** The rebalances of a streams group for people, who know partitions of topics rather than tasks. */
-final class StreamsStory {
+final class StreamsTimeline {
 
     private final StreamsGroup group;
     private final StreamsPort port;
 
-    StreamsStory(StreamsGroup group, StreamsPort port) {
+    StreamsTimeline(StreamsGroup group, StreamsPort port) {
         this.group = group;
         this.port = port;
     }
 
     String name(StreamsMember member) {
-        return "member " + port.story().name(member);
+        return "member " + port.timeline().name(member);
     }
 
     void begin(String reason, long nowMillis) {
-        port.story().begin(reason, nowMillis);
+        port.timeline().begin(reason, nowMillis);
     }
 
     /** There is a new target. */
     void targetChanged() {
-        port.story().owned(owners());
+        port.timeline().owned(owners());
     }
 
     void recovered() {
-        port.story().recovered(owners());
+        port.timeline().recovered(owners());
     }
 
     private Map<TopicPartition, String> owners() {
         Map<TopicPartition, String> owners = new HashMap<>();
         for (StreamsMember member : group.all()) {
-            String name = port.story().name(member);
+            String name = port.timeline().name(member);
             Set<TaskId> active = TaskIds.each(group.target().of(member.id()).active());
             group.topics().readBy(active).forEach(partition -> owners.put(partition, name));
         }
@@ -47,20 +47,20 @@ final class StreamsStory {
 
     /** It runs nothing any more. */
     void gone(StreamsMember member, long sinceMillis) {
-        port.story().paused(group.topics().readBy(member.activeHeld()), sinceMillis);
+        port.timeline().paused(group.topics().readBy(member.activeHeld()), sinceMillis);
     }
 
     /** A member has given something up, or was given something. */
     void moved(StreamsMember before, StreamsMember after, long nowMillis) {
         Set<TaskId> lost = before.activeHeld();
         lost.removeAll(after.activeHeld());
-        port.story().paused(group.topics().readBy(lost), nowMillis);
+        port.timeline().paused(group.topics().readBy(lost), nowMillis);
         Set<TaskId> won = after.activeHeld();
         won.removeAll(before.activeHeld());
-        port.story().given(group.topics().readBy(won), nowMillis);
+        port.timeline().given(group.topics().readBy(won), nowMillis);
     }
 
     void endIfSettled(long nowMillis) {
-        if (group.settled()) port.story().end(port.generation(), group.size(), nowMillis);
+        if (group.settled()) port.timeline().end(port.generation(), group.size(), nowMillis);
     }
 }

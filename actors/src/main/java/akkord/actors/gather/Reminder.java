@@ -1,7 +1,7 @@
 package akkord.actors.gather;
 
 /** What an actor tells itself. */
-public enum Due {
+public enum Reminder {
     /** Something has taken too long. */
     DEADLINE,
     /** Has anybody asked? */

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * share a place, each may stay awake because of the other, and nothing worse comes of it. The same goes for a count that
  * gets lost between threads.
  */
-public final class Wakings {
+public final class WakeCounts {
 
     private static final int PLACES = 1 << 14;
     private static final int COUNT_BITS = 8;

@@ -10,7 +10,7 @@ import java.util.Set;
  * Who has joined the open transaction. On record there are also those that had joined the one before, for producers mostly write to the
  * same partitions again: they join without another write. One that does not has written nothing, and need not be told of the end.
  */
-final class Attendance {
+final class JoinedParticipants {
 
     /** What is on record in vain should not be much. */
     private static final int EXPECTED_MAX = 200;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * finished. That the note goes decides: from then on it counts, and its predecessors are only still there, until they are
  * deleted, the first one last. Wherever a crash comes, {@link #finish} can tell from the names what is left to do.
  */
-final class Replacement {
+final class SegmentReplacement {
 
     static final String NOTE_SUFFIX = ".compacting";
 
@@ -43,7 +43,7 @@ final class Replacement {
     private final Segment fresh;
     private final Path note;
 
-    private Replacement(Path folder, Force force, List<Segment> former, Segment fresh) {
+    private SegmentReplacement(Path folder, Force force, List<Segment> former, Segment fresh) {
         this.folder = folder;
         this.force = force;
         this.former = former;
@@ -74,10 +74,10 @@ final class Replacement {
      *
      * @param former closed neighbours, at least one
      */
-    static Replacement begin(FileCache files, Force force, Path fresh, List<Segment> former, int indexIntervalBytes)
-            throws IOException {
+    static SegmentReplacement begin(
+            FileCache files, Force force, Path fresh, List<Segment> former, int indexIntervalBytes) throws IOException {
         Segment segment = Segment.create(files, force, fresh, indexIntervalBytes);
-        return new Replacement(LogFiles.parent(fresh), force, former, segment);
+        return new SegmentReplacement(LogFiles.parent(fresh), force, former, segment);
     }
 
     private static Path noteOf(Path segment) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Throws all of a log away. That takes many steps, so it is noted first: wherever a crash comes, the next start finds
  * either the log as it was, or the note, and then an empty log, in whatever order the disk did the rest.
  */
-final class Emptying {
+final class FullTruncation {
 
     /** In place of a position in a recovery point: whatever is in the folder is to go. */
     static final int BEGUN = -1;
@@ -23,10 +23,10 @@ final class Emptying {
             LogFiles.FILTER_SUFFIX,
             LogFiles.SNAPSHOT_SUFFIX,
             LogStart.SUFFIX,
-            Replacement.NOTE_SUFFIX,
+            SegmentReplacement.NOTE_SUFFIX,
             CleanPoint.SUFFIX);
 
-    private Emptying() {}
+    private FullTruncation() {}
 
     /** Empties an open log; the next record gets {@code offset}. After an exception the log must be opened again. */
     static LogState run(

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  *
  * @param <C> the commands
  */
-public final class Unanswered<C> {
+public final class UnansweredRequests<C> {
 
     /** Small: of thousands of actors most are asked for one thing at a time. */
     private static final int EXPECTED = 2;
@@ -20,7 +20,7 @@ public final class Unanswered<C> {
     private final Set<C> commands = Collections.newSetFromMap(new IdentityHashMap<>(EXPECTED));
     private final Consumer<C> refuse;
 
-    public Unanswered(Consumer<C> refuse) {
+    public UnansweredRequests(Consumer<C> refuse) {
         this.refuse = refuse;
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A whole log is thrown away, and the node ends in the middle. The folder is kept as it stands at each force; between
  * two of them whatever had changed may or may not be there, file by file.
  */
-class EmptyingTest {
+class FullTruncationTest {
 
     private static final long SEED = Long.getLong("seed", new Random().nextLong());
     private static final int CRASHES_BETWEEN_FORCES = 5;

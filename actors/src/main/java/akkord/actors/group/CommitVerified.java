@@ -8,7 +8,7 @@ import akkord.protocol.transaction.TransactionReply.Joined;
 import java.util.concurrent.CompletionException;
 
 /** To a group from itself: the coordinator of a transactional id has answered, or nobody has. */
-record Verified(UnverifiedCommit commit, Joined answer) {
+record CommitVerified(UnverifiedCommit commit, Joined answer) {
 
     static Joined unanswered(Throwable failure) {
         Throwable cause =

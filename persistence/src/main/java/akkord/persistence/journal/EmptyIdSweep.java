@@ -19,9 +19,9 @@ import scala.concurrent.ExecutionContext;
  * <p>An actor that goes on under such an id, or that had started under a new one and not written yet, may be refused once: it stops,
  * and the next one goes on from where the journal is.
  */
-final class Forgetting {
+final class EmptyIdSweep {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Forgetting.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EmptyIdSweep.class);
 
     /** More wait for the next time: what others write is not to be held up. */
     private static final int IDS_AT_A_TIME_MAX = 10_000;
@@ -30,12 +30,15 @@ final class Forgetting {
 
     /** @param leading null while another node leads, or nothing may be forgotten yet */
     void lookEvery(
-            Duration interval, Supplier<@Nullable Serving> leading, Scheduler scheduler, ExecutionContext dispatcher) {
+            Duration interval,
+            Supplier<@Nullable OpenJournal> leading,
+            Scheduler scheduler,
+            ExecutionContext dispatcher) {
         scheduler.scheduleWithFixedDelay(interval, interval, () -> look(leading.get()), dispatcher);
     }
 
     /** Does not wait. @param journal null: another node leads */
-    synchronized void look(@Nullable Serving journal) {
+    synchronized void look(@Nullable OpenJournal journal) {
         if (journal == null) {
             before = Map.of();
             return;
@@ -50,7 +53,7 @@ final class Forgetting {
         if (!due.isEmpty()) forget(journal, due);
     }
 
-    private static void forget(Serving journal, List<Operation> due) {
+    private static void forget(OpenJournal journal, List<Operation> due) {
         CompletableFuture<?>[] all =
                 due.stream().map(one -> journal.queue().submit(one)).toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(all).whenComplete((nothing, failure) -> {

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** How the journal's entries and snapshot files spell text, bytes and lists: a 4-byte length, then the thing. */
-final class Wire {
+final class FieldEncoding {
 
-    private Wire() {}
+    private FieldEncoding() {}
 
     static void writeText(DataOutputStream out, String text) throws IOException {
         writeBytes(out, text.getBytes(StandardCharsets.UTF_8));

@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A journal that is open, from its files to the queue of what is to be written; and what this node has applied of it. */
-record Serving(
+record OpenJournal(
         PeerCalls peers, JournalState state, RaftNode raft, LeaderCalls leader, WriteQueue queue, ReadBarrier barrier)
-        implements Access {
+        implements JournalAccess {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Serving.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OpenJournal.class);
 
     /**
      * Who is told what.
@@ -22,18 +22,19 @@ record Serving(
      * @param leaderKnown once there is one, here or on another node
      * @param logFailed the log could not be written, and will not be any more; may be told again
      */
-    record Around(Leadership leadership, Runnable leaderKnown, Consumer<Throwable> logFailed) {}
+    record Listeners(Leadership leadership, Runnable leaderKnown, Consumer<Throwable> logFailed) {}
 
     /**
      * @param gathered runs what is to wait until a few writes have come together
      * @param readers runs what follows for those who have waited for the state
      * @throws IOException naming the file, when something in the folder cannot be read
      */
-    static Serving open(JournalSettings settings, PeerCalls peers, Around around, Executor gathered, Executor readers)
+    static OpenJournal open(
+            JournalSettings settings, PeerCalls peers, Listeners listeners, Executor gathered, Executor readers)
             throws IOException {
         JournalState state = new JournalState();
         AppliedIndex applied = new AppliedIndex(readers);
-        JournalStateMachine machine = new JournalStateMachine(state, applied, around, settings.tuning());
+        JournalStateMachine machine = new JournalStateMachine(state, applied, listeners, settings.tuning());
         RaftNode raft = RaftNode.open(settings, machine, peers);
         LeaderQueue shared = new LeaderQueue(raft::append, settings.tuning(), gathered);
         LeaderCalls leader = new LeaderCalls(raft, shared, peers, state, settings.tuning());
@@ -41,7 +42,7 @@ record Serving(
         ReadBarrier barrier = new ReadBarrier(raft, leader, applied, settings.tuning());
         peers.serve(CallKind.READ, id -> barrier.pass()
                 .thenApply(nothing -> state.encoded(new String(id, StandardCharsets.UTF_8))));
-        return new Serving(peers, state, raft, leader, queue, barrier);
+        return new OpenJournal(peers, state, raft, leader, queue, barrier);
     }
 
     @Override

@@ -9,7 +9,7 @@ package akkord.persistence.log;
  * @param decompressedBytesMax of one batch; one that holds more is left as it is
  * @param rate of all that is read and written
  */
-public record CompactionMeans(
+public record CompactionBudget(
         long keyBytesMax, double keyLoad, int bufferBytes, int decompressedBytesMax, DiskRate rate) {
 
     private static final int BUFFER_BYTES_MIN = 4096;

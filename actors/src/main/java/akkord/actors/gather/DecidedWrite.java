@@ -9,14 +9,14 @@ import java.util.List;
  * @param afterwards answers those who have asked
  * @param stops whether the actor ends then
  */
-public record Writing<E>(List<List<E>> parts, Runnable afterwards, boolean stops) {
+public record DecidedWrite<E>(List<List<E>> parts, Runnable afterwards, boolean stops) {
 
-    public static <E> Writing<E> of(List<E> events, Runnable afterwards) {
-        return new Writing<>(List.of(events), afterwards, false);
+    public static <E> DecidedWrite<E> of(List<E> events, Runnable afterwards) {
+        return new DecidedWrite<>(List.of(events), afterwards, false);
     }
 
-    public static <E> Writing<E> last(List<E> events, Runnable afterwards) {
-        return new Writing<>(List.of(events), afterwards, true);
+    public static <E> DecidedWrite<E> last(List<E> events, Runnable afterwards) {
+        return new DecidedWrite<>(List.of(events), afterwards, true);
     }
 
     List<E> first() {
@@ -27,7 +27,7 @@ public record Writing<E>(List<List<E>> parts, Runnable afterwards, boolean stops
         return parts.size() <= 1;
     }
 
-    Writing<E> rest() {
-        return new Writing<>(parts.subList(1, parts.size()), afterwards, stops);
+    DecidedWrite<E> rest() {
+        return new DecidedWrite<>(parts.subList(1, parts.size()), afterwards, stops);
     }
 }

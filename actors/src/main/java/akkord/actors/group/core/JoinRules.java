@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** JoinGroup: who may be a member, and whether the group has to rebalance for it. */
-final class Joining {
+final class JoinRules {
 
     private final GroupState state;
     private final GroupLimits limits;
@@ -27,7 +27,7 @@ final class Joining {
     private final Function<String, String> memberIds;
 
     /** @param memberIds makes an id that nobody has had, which begins with the given text */
-    Joining(
+    JoinRules(
             GroupState state,
             GroupLimits limits,
             Outbox out,
