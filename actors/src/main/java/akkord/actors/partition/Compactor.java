@@ -2,10 +2,10 @@ package akkord.actors.partition;
 
 import akkord.persistence.log.CompactionBudget;
 import akkord.persistence.log.CompactionResult;
-import akkord.persistence.log.DiskRate;
 import akkord.persistence.log.LogCompaction;
 import akkord.persistence.log.LogCompaction.Step;
 import akkord.persistence.log.compaction.Cleanable;
+import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.DamagedLogException;

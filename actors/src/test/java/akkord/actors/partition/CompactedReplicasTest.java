@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.actors.partition.core.TestBatch;
 import akkord.persistence.log.CompactionBudget;
-import akkord.persistence.log.DiskRate;
 import akkord.persistence.log.LogBounds;
 import akkord.persistence.log.LogCompaction;
 import akkord.persistence.log.LogEnvironment;
 import akkord.persistence.log.PageCache;
 import akkord.persistence.log.PartitionLog;
+import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.config.BrokerSettings;

@@ -1,6 +1,6 @@
 package akkord.actors.partition;
 
-import akkord.persistence.log.Force;
+import akkord.persistence.log.file.Force;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

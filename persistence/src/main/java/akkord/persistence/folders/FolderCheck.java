@@ -1,6 +1,6 @@
 package akkord.persistence.folders;
 
-import akkord.persistence.log.ProcessLimits;
+import akkord.persistence.log.file.ProcessLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,14 +1,14 @@
 package akkord.persistence.folders;
 
 import akkord.persistence.log.DamageListener;
-import akkord.persistence.log.DamagedLogs;
-import akkord.persistence.log.DiskRate;
 import akkord.persistence.log.LogCompaction;
 import akkord.persistence.log.LogCopy;
 import akkord.persistence.log.LogEnvironment;
 import akkord.persistence.log.PartitionLog;
 import akkord.persistence.log.ScrubSettings;
-import akkord.persistence.log.StrayLog;
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.removal.DamagedLogs;
+import akkord.persistence.log.removal.StrayLog;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;

@@ -1,6 +1,6 @@
 package akkord.persistence.folders;
 
-import akkord.persistence.log.Force;
+import akkord.persistence.log.file.Force;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;

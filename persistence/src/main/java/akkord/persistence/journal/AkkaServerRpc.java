@@ -1,7 +1,7 @@
 package akkord.persistence.journal;
 
 import akkord.persistence.journal.peer.PeerCalls;
-import akkord.persistence.log.Force;
+import akkord.persistence.log.file.Force;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package akkord.persistence.journal;
 
-import akkord.persistence.log.Force;
+import akkord.persistence.log.file.Force;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

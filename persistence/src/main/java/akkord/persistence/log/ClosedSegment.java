@@ -1,7 +1,9 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.batch.HeaderWalk;
+import akkord.persistence.log.batch.HeaderWalk.BadHeaderException;
 import akkord.persistence.log.compaction.Cleanable;
+import akkord.persistence.log.file.FileCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

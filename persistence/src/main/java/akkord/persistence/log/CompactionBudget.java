@@ -1,5 +1,7 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.file.DiskRate;
+
 /**
  * What one pass of compaction may use.
  *

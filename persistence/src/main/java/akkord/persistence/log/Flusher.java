@@ -1,5 +1,6 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.file.LogFiles;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,6 +34,13 @@ final class Flusher implements AutoCloseable {
             notifyAll();
             return done.minimalCompletionStage();
         }
+    }
+
+    /** A closed segment goes to the disk while nobody waits for it, so that the next checkpoint has less to do. */
+    void forceSoon(PartitionLog log) {
+        flush(log, log.logEndOffset()).whenComplete((flushed, failed) -> {
+            if (failed != null) LogFiles.LOG.warn("{} could not be flushed", log.folder(), failed);
+        });
     }
 
     /** Logs that wait for their turn. */

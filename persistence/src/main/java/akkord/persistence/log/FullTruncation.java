@@ -1,5 +1,9 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.checkpoint.CleanPoint;
+import akkord.persistence.log.checkpoint.EpochCheckpoint;
+import akkord.persistence.log.checkpoint.RecoveryPoint;
+import akkord.persistence.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

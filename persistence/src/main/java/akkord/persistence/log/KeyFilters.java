@@ -1,5 +1,7 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.time.SpareTime;
 import com.typesafe.config.Config;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.checkpoint.CleanPoint;
+import akkord.persistence.log.checkpoint.RecoveryPoint;
 import akkord.persistence.log.compaction.Cleanable;
 import akkord.persistence.log.compaction.KeyOffsets;
 import akkord.persistence.log.compaction.Producers;

@@ -1,5 +1,11 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.checkpoint.CleanPoint;
+import akkord.persistence.log.checkpoint.RecoveryPoint;
+import akkord.persistence.log.checkpoint.TopicIdFile;
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.FileCache;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;
@@ -276,7 +282,7 @@ public final class LogCopy {
         // before another log can come to that place; whoever reads now finds nothing there, and follows
         for (Segment segment : source.state().segments()) segment.releaseFiles();
         unmark(opened.folder());
-        return () -> from.empty(away);
+        return () -> from.deletedLogs().empty(away);
     }
 
     /** Files that nobody needs any more. Any thread. */

@@ -1,5 +1,14 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.checkpoint.HighWatermarks;
+import akkord.persistence.log.checkpoint.RecoveryPoints;
+import akkord.persistence.log.checkpoint.TopicIdFile;
+import akkord.persistence.log.file.FileCache;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
+import akkord.persistence.log.removal.DamagedLogs;
+import akkord.persistence.log.removal.DeletedLogs;
+import akkord.persistence.log.removal.StrayLog;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
@@ -194,15 +203,11 @@ public final class LogEnvironment implements AutoCloseable {
         flushFailures.remove(partition);
     }
 
-    /** Of a log that is not open: as if its files were gone. They are when {@link #empty} was called, or with the next start. */
+    /** Of a log that is not open: as if its files were gone. They are after {@link DeletedLogs#empty}, or with the next start. */
     Path putAway(TopicPartition partition, TopicId topicId) throws IOException {
         Path away = deletedLogs.putAway(partition, topicId);
         forget(partition);
         return away;
-    }
-
-    void empty(Path away) throws IOException {
-        deletedLogs.empty(away);
     }
 
     /** Logs that are here and were not opened: this node has lost them to others, or their topic is gone. */
@@ -380,13 +385,6 @@ public final class LogEnvironment implements AutoCloseable {
 
     Clock clock() {
         return clock;
-    }
-
-    /** A closed segment goes to the disk while nobody waits for it, so that the next checkpoint has less to do. */
-    void forceSoon(PartitionLog log) {
-        flusher.flush(log, log.logEndOffset()).whenComplete((flushed, failed) -> {
-            if (failed != null) LogFiles.LOG.warn("{} could not be flushed", log.folder(), failed);
-        });
     }
 
     void closed(PartitionLog log) {

@@ -1,5 +1,8 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.checkpoint.TopicIdFile;
+import akkord.persistence.log.file.LogFiles;
+import akkord.persistence.log.removal.StrayLog;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;

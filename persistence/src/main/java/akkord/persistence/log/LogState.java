@@ -1,5 +1,6 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.checkpoint.RecoveryPoint;
 import akkord.protocol.batch.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -21,6 +22,11 @@ record LogState(Segment[] segments, int activeBytes, long logStartOffset, long l
 
     Segment active() {
         return segments[segments.length - 1];
+    }
+
+    /** The recovery point once all of this is on the disk. */
+    RecoveryPoint end() {
+        return new RecoveryPoint(logStartOffset, logEndOffset, active().baseOffset(), activeBytes);
     }
 
     /** The index of the segment that holds {@code offset}. */

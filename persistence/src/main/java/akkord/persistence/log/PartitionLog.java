@@ -1,5 +1,10 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.checkpoint.EpochCheckpoint;
+import akkord.persistence.log.checkpoint.EpochEnd;
+import akkord.persistence.log.checkpoint.RecoveryPoint;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.persistence.log.producers.ProducerTable;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.config.TopicSettings;
@@ -223,7 +228,7 @@ public final class PartitionLog {
     private void roll() throws IOException {
         state.active().flushIndexes();
         beginSegment();
-        environment.forceSoon(this);
+        environment.flusher().forceSoon(this);
     }
 
     private void beginSegment() throws IOException {
@@ -259,7 +264,7 @@ public final class PartitionLog {
         force();
         now.active().flushIndexes();
         epochs.writeIfChanged();
-        environment.recoveryPoints().put(noteName, RecoveryPoint.endOf(now));
+        environment.recoveryPoints().put(noteName, now.end());
     }
 
     /** Writes down what is known of the producers, so that a start after a crash reads only the headers behind that. */
@@ -356,12 +361,7 @@ public final class PartitionLog {
     }
 
     private void lowerRecoveryPoint(LogState cutTo) throws IOException {
-        RecoveryPoints points = environment.recoveryPoints();
-        RecoveryPoint point = points.of(noteName);
-        if (point == null || point.offset() <= cutTo.logEndOffset()) return;
-        long start = Math.min(point.logStartOffset(), cutTo.logEndOffset());
-        points.put(noteName, RecoveryPoint.endOf(cutTo).withStart(start));
-        points.write();
+        environment.recoveryPoints().lowerTo(noteName, cutTo.end());
     }
 
     /** From now on these settings hold; a smaller segment size takes effect with the next append. */

@@ -1,6 +1,13 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.batch.BatchSearch;
+import akkord.persistence.log.batch.HeaderWalk;
+import akkord.persistence.log.batch.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.checkpoint.EpochCheckpoint;
+import akkord.persistence.log.checkpoint.RecoveryPoint;
+import akkord.persistence.log.file.FileCache;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.BatchFault;
 import akkord.protocol.batch.RecordBatch;

@@ -1,6 +1,7 @@
 package akkord.persistence.log;
 
 import akkord.persistence.log.compaction.Survivors;
+import akkord.persistence.log.file.Force;
 import akkord.protocol.partition.AbortedBatches;
 import akkord.protocol.partition.LogReader;
 import java.io.IOException;

@@ -1,5 +1,10 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.file.CheckedText;
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
+import akkord.persistence.log.file.ProcessLimits;
 import akkord.persistence.log.scrub.BatchScan;
 import akkord.persistence.log.scrub.BatchScan.Fault;
 import akkord.persistence.log.scrub.ScrubPass;

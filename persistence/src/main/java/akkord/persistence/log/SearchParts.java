@@ -1,6 +1,9 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.batch.HeaderWalk;
+import akkord.persistence.log.batch.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.file.FileCache;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.partition.LogPart;
 import akkord.protocol.partition.Sought;
 import java.io.IOException;

@@ -1,6 +1,10 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.batch.HeaderWalk;
+import akkord.persistence.log.batch.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.FileCache;
+import akkord.persistence.log.file.LogFiles;
 import akkord.persistence.log.filter.KeyFilter;
 import akkord.persistence.log.filter.KeyFilterWriter;
 import akkord.persistence.log.filter.SegmentStamp;

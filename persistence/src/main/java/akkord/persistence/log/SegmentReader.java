@@ -1,6 +1,12 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.batch.HeaderWalk;
+import akkord.persistence.log.batch.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.checkpoint.EpochCheckpoint;
+import akkord.persistence.log.file.FileCache;
+import akkord.persistence.log.file.FileSlice;
+import akkord.persistence.log.file.IndexCutException;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.partition.AbortedTransaction;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LogPart;
@@ -95,7 +101,7 @@ final class SegmentReader implements LogReader {
     public LogReader.EpochEnd endOffsetForEpoch(int leaderEpoch) {
         long logEndOffset = states.get().logEndOffset();
         int epoch = Math.min(leaderEpoch, epochs.latestEpoch());
-        akkord.persistence.log.EpochEnd end = epochs.endOffset(epoch, logEndOffset);
+        akkord.persistence.log.checkpoint.EpochEnd end = epochs.endOffset(epoch, logEndOffset);
         return new LogReader.EpochEnd(end.epoch(), end.endOffset());
     }
 

@@ -1,5 +1,7 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.FileCache;
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.BatchFault;
 import akkord.protocol.batch.RecordBatch;

@@ -1,7 +1,9 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.HeaderWalk.BadHeaderException;
 import akkord.persistence.log.SegmentReader.Found;
+import akkord.persistence.log.batch.HeaderWalk;
+import akkord.persistence.log.batch.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.file.FileCache;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LogReader.TimestampedOffset;

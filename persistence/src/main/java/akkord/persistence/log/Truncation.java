@@ -1,6 +1,8 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.batch.HeaderWalk;
+import akkord.persistence.log.batch.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.file.FileCache;
 import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
 import java.util.Arrays;

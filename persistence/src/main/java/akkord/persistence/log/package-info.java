@@ -11,6 +11,10 @@
  * recovery keeps every whole, valid batch up to the first that is not. Below it anything wrong is damage, which
  * is reported with file and position and never cut away.
  *
+ * <p>What knows no segment lies in packages below this one: {@code file}, {@code batch}, {@code checkpoint}, {@code removal}, and the
+ * rules in {@code producers}, {@code compaction}, {@code filter} and {@code scrub}. Whatever holds a {@code Segment} or a
+ * {@code LogState} is here, so that no other package can write to a segment, cut it or delete it.
+ *
  * <p>May know: bytes, files, the settings of a topic. May not know: actors, roles, who is asking.
  */
 @NullMarked

@@ -5,6 +5,7 @@ import static akkord.persistence.log.ProducerBatches.marker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.log.file.Force;
 import akkord.protocol.partition.AbortedTransaction;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.OffsetOutOfRangeException;

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /** Batches with a valid header and checksum around bytes of no meaning: the log never looks inside. */
-final class Batches {
+public final class Batches {
 
     private Batches() {}
 
-    static ByteBuffer batch(long baseOffset, int records, int payloadBytes, long maxTimestamp, int epoch) {
+    public static ByteBuffer batch(long baseOffset, int records, int payloadBytes, long maxTimestamp, int epoch) {
         int size = RecordBatch.HEADER_BYTES + payloadBytes;
         ByteBuffer batch = ByteBuffer.allocateDirect(size);
         batch.putLong(baseOffset)

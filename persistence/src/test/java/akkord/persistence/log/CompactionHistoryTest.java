@@ -3,6 +3,10 @@ package akkord.persistence.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.persistence.log.KeyedRecords.Keyed;
+import akkord.persistence.log.checkpoint.RecoveryPoints;
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.persistence.log.producers.ProducerEntry;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchCompression;

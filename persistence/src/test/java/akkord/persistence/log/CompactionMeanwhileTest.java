@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.persistence.log.KeyedRecords.Keyed;
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.config.TopicSettings;
 import java.io.IOException;

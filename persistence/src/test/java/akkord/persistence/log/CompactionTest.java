@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.persistence.folders.PlacedLog;
 import akkord.persistence.log.KeyedRecords.Keyed;
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.partition.DamagedLogException;

@@ -1,5 +1,7 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

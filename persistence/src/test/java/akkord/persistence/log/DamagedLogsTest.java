@@ -3,6 +3,9 @@ package akkord.persistence.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.log.file.LogFiles;
+import akkord.persistence.log.removal.DamagedLogs;
+import akkord.persistence.log.removal.StrayLog;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LogReader;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package akkord.persistence.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.persistence.log.checkpoint.EpochEnd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

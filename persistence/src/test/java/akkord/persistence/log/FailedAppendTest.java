@@ -5,6 +5,8 @@ import static akkord.persistence.log.TestLogs.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.log.checkpoint.EpochEnd;
+import akkord.persistence.log.file.LogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,6 +2,8 @@ package akkord.persistence.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;

@@ -3,6 +3,7 @@ package akkord.persistence.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.log.checkpoint.EpochEnd;
 import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

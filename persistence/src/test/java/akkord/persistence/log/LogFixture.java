@@ -1,5 +1,6 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.file.Force;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicSettings;

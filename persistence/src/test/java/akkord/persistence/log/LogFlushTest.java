@@ -6,6 +6,8 @@ import static akkord.persistence.log.TestLogs.open;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

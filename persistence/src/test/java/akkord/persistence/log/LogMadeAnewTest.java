@@ -7,6 +7,7 @@ import static akkord.persistence.log.TestLogs.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akkord.persistence.folders.NodeLogs;
 import akkord.persistence.folders.PlacedLog;
 import akkord.persistence.folders.PlacedLog.Outcome;
+import akkord.persistence.log.file.Force;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;

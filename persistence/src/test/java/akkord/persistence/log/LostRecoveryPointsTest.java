@@ -3,6 +3,8 @@ package akkord.persistence.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.log.file.CheckedText;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.DamagedLogException;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akkord.persistence.folders.FolderFailedException;
 import akkord.persistence.folders.NodeLogs;
 import akkord.persistence.folders.PlacedLog;
+import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;

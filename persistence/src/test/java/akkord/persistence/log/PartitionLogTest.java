@@ -7,6 +7,8 @@ import static akkord.persistence.log.TestLogs.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.log.checkpoint.EpochEnd;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.partition.LogReader;

@@ -1,5 +1,6 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.file.Force;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

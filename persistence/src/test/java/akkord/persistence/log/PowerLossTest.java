@@ -2,6 +2,7 @@ package akkord.persistence.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.config.TopicSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package akkord.sharding.node;
 
 import akkord.persistence.folders.NodeLogs;
-import akkord.persistence.log.DiskRate;
 import akkord.persistence.log.LogBounds;
 import akkord.persistence.log.LogEnvironment;
 import akkord.persistence.log.PageCache;
+import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.codec.RecordTimes;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.event.ClusterEvents;

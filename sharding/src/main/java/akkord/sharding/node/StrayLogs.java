@@ -1,7 +1,7 @@
 package akkord.sharding.node;
 
 import akkord.persistence.folders.NodeLogs;
-import akkord.persistence.log.StrayLog;
+import akkord.persistence.log.removal.StrayLog;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.controller.ControllerCommand.DeletedTopics;
 import akkord.protocol.controller.ControllerCommand.FindDeletedTopics;

@@ -1,6 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import akkord.persistence.log.Force;
+import akkord.persistence.log.file.Force;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;

@@ -1,5 +1,7 @@
-package akkord.persistence.log;
+package akkord.persistence.log.checkpoint;
 
+import akkord.persistence.log.file.CheckedText;
+import akkord.persistence.log.file.Force;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * recovery point moves: so the file is right below that point, and what lies above is read from the batches at the next
  * start. Nobody who writes in a new epoch waits for it. Only the owner changes it; any thread may ask {@link #endOffset}.
  */
-final class EpochCheckpoint {
+public final class EpochCheckpoint {
 
-    static final String FILE = "leader-epoch-checkpoint";
+    public static final String FILE = "leader-epoch-checkpoint";
 
     private final Path file;
     private final Force force;
@@ -29,12 +31,12 @@ final class EpochCheckpoint {
         this.starts = starts;
     }
 
-    static EpochCheckpoint empty(Path folder, Force force) {
+    public static EpochCheckpoint empty(Path folder, Force force) {
         return new EpochCheckpoint(folder.resolve(FILE), force, new ConcurrentSkipListMap<>());
     }
 
     /** Null when the file is missing or damaged. */
-    static @Nullable EpochCheckpoint read(Path folder, Force force) throws IOException {
+    public static @Nullable EpochCheckpoint read(Path folder, Force force) throws IOException {
         Path file = folder.resolve(FILE);
         List<String> lines = CheckedText.read(file).lines();
         if (lines == null) return null;
@@ -46,13 +48,13 @@ final class EpochCheckpoint {
         return new EpochCheckpoint(file, force, starts);
     }
 
-    int latestEpoch() {
+    public int latestEpoch() {
         Map.Entry<Integer, Long> last = starts.lastEntry();
         return last == null ? -1 : last.getKey();
     }
 
     /** Notes that the batch at {@code offset} was written in {@code epoch}; says whether that is news. */
-    boolean note(int epoch, long offset) {
+    public boolean note(int epoch, long offset) {
         if (epoch <= latestEpoch()) return false;
         starts.put(epoch, offset);
         changed = true;
@@ -60,13 +62,13 @@ final class EpochCheckpoint {
     }
 
     /** Takes back what {@link #note} has just added. */
-    void forget(int epoch) {
+    public void forget(int epoch) {
         starts.remove(epoch);
         changed = true;
     }
 
     /** In which epoch the record at {@code offset} was written; -1 if that is not known. */
-    int epochAt(long offset) {
+    public int epochAt(long offset) {
         int epoch = -1;
         for (Map.Entry<Integer, Long> start : starts.entrySet()) {
             if (start.getValue() > offset) break;
@@ -75,8 +77,8 @@ final class EpochCheckpoint {
         return epoch;
     }
 
-    /** @see PartitionLog#endOffsetForEpoch */
-    EpochEnd endOffset(int epoch, long logEndOffset) {
+    /** Where the largest epoch up to {@code epoch} ends. */
+    public EpochEnd endOffset(int epoch, long logEndOffset) {
         if (epoch < 0 || epoch > latestEpoch()) return EpochEnd.UNKNOWN;
         if (epoch == latestEpoch()) return new EpochEnd(epoch, logEndOffset);
         Map.Entry<Integer, Long> at = starts.floorEntry(epoch);
@@ -86,18 +88,18 @@ final class EpochCheckpoint {
     }
 
     /** Forgets epochs that begin at {@code offset} or behind. */
-    void truncateFrom(long offset) {
+    public void truncateFrom(long offset) {
         if (starts.values().removeIf(start -> start >= offset)) changed = true;
     }
 
     /** Forgets all: none of them has a record any more. */
-    void clear() throws IOException {
+    public void clear() throws IOException {
         starts.clear();
         write();
     }
 
     /** Epochs that end before {@code logStartOffset} go; the one that holds it begins there. */
-    void truncateBefore(long logStartOffset) {
+    public void truncateBefore(long logStartOffset) {
         while (starts.size() > 1) {
             Map.Entry<Integer, Long> second = starts.higherEntry(starts.firstKey());
             if (second == null || second.getValue() > logStartOffset) break;
@@ -111,11 +113,11 @@ final class EpochCheckpoint {
     }
 
     /** Returns when the file on the disk has all that was noted before the call. */
-    void writeIfChanged() throws IOException {
+    public void writeIfChanged() throws IOException {
         if (changed) write();
     }
 
-    void write() throws IOException {
+    public void write() throws IOException {
         // first, for the owner may note an epoch while this goes on
         changed = false;
         List<String> lines = new ArrayList<>(starts.size());

@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.file;
 
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LogSlice;
@@ -9,7 +9,7 @@ import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;
 
 /** Whole batches of one segment file, which stays open until the slice is closed. */
-record FileSlice(
+public record FileSlice(
         FileCache.@Nullable Handle file,
         long position,
         int length,
@@ -18,10 +18,10 @@ record FileSlice(
         boolean isCutShort)
         implements LogSlice {
 
-    static final FileSlice EMPTY = new FileSlice(null, 0, 0, -1, 0, false);
+    public static final FileSlice EMPTY = new FileSlice(null, 0, 0, -1, 0, false);
 
     /** There is more, but no room for a whole batch of it. */
-    static final FileSlice NO_ROOM = new FileSlice(null, 0, 0, -1, 0, true);
+    public static final FileSlice NO_ROOM = new FileSlice(null, 0, 0, -1, 0, true);
 
     @Override
     public FileChannel channel() {

@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.file;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -11,13 +11,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Small text files of lines that end with a line {@code crc <8 hex digits>} over all before it. */
-final class CheckedText {
+public final class CheckedText {
 
     private static final String CRC = "crc ";
 
     private CheckedText() {}
 
-    static void write(Path file, List<String> lines, Force force) throws IOException {
+    public static void write(Path file, List<String> lines, Force force) throws IOException {
         StringBuilder text = new StringBuilder(lines.size() * 48 + 16);
         for (String line : lines) text.append(line).append('\n');
         String crc = crc(text);
@@ -26,9 +26,9 @@ final class CheckedText {
     }
 
     /** What {@link #read} found. @param lines null when the file is not there or is damaged */
-    record Content(boolean present, @Nullable List<String> lines) {}
+    public record Content(boolean present, @Nullable List<String> lines) {}
 
-    static Content read(Path file) throws IOException {
+    public static Content read(Path file) throws IOException {
         String text;
         try {
             text = Files.readString(file, StandardCharsets.UTF_8);

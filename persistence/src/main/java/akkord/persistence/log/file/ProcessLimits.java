@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.file;
 
 import java.io.IOException;
 import java.util.List;

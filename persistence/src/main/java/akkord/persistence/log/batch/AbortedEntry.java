@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.batch;
 
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param openFrom all whose markers come later begin here or behind
  */
-record AbortedEntry(long producerId, long firstOffset, long markerOffset, long openFrom) {
+public record AbortedEntry(long producerId, long firstOffset, long markerOffset, long openFrom) {
 
     /** With a CRC32C behind it. */
-    static final int BYTES = 4 * Long.BYTES + Integer.BYTES;
+    public static final int BYTES = 4 * Long.BYTES + Integer.BYTES;
 
     /** Null if the batch is something else than the marker of an aborted transaction that has records here. */
-    static @Nullable AbortedEntry of(ByteBuffer batches, int at) {
+    public static @Nullable AbortedEntry of(ByteBuffer batches, int at) {
         if (!MarkerBatch.is(batches, at) || MarkerBatch.commits(batches, at)) return null;
         long firstOffset = MarkerBatch.firstOffset(batches, at);
         if (firstOffset == MarkerBatch.NONE) return null;
@@ -29,18 +29,18 @@ record AbortedEntry(long producerId, long firstOffset, long markerOffset, long o
                 MarkerBatch.openFrom(batches, at));
     }
 
-    AbortedTransaction transaction() {
+    public AbortedTransaction transaction() {
         return new AbortedTransaction(producerId, firstOffset, markerOffset);
     }
 
-    void putTo(ByteBuffer out) {
+    public void putTo(ByteBuffer out) {
         int from = out.position();
         out.putLong(producerId).putLong(firstOffset).putLong(markerOffset).putLong(openFrom);
         out.putInt(crc(out, from));
     }
 
     /** Null if the bytes are not what was written. */
-    static @Nullable AbortedEntry at(ByteBuffer in, int from) {
+    public static @Nullable AbortedEntry at(ByteBuffer in, int from) {
         int crcAt = from + BYTES - Integer.BYTES;
         if (in.getInt(crcAt) != crc(in, from)) return null;
         return new AbortedEntry(in.getLong(from), in.getLong(from + 8), in.getLong(from + 16), in.getLong(from + 24));

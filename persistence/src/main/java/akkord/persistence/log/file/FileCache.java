@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -55,7 +55,7 @@ public final class FileCache implements AutoCloseable {
     }
 
     /** Opens {@code file} for reading and writing, or takes it from the cache. It must exist. */
-    Handle acquire(Path file) throws IOException {
+    public Handle acquire(Path file) throws IOException {
         synchronized (this) {
             Entry entry = entries.get(file);
             if (entry == null) {
@@ -69,7 +69,7 @@ public final class FileCache implements AutoCloseable {
     }
 
     /** The file goes away or is replaced: holders keep what they have, the next to come opens anew. */
-    void forget(Path file) {
+    public void forget(Path file) {
         synchronized (this) {
             Entry entry = entries.remove(file);
             if (entry == null) return;
@@ -79,7 +79,7 @@ public final class FileCache implements AutoCloseable {
     }
 
     /** Files open now and kept in the cache. */
-    int openFiles() {
+    public int openFiles() {
         synchronized (this) {
             return entries.size();
         }

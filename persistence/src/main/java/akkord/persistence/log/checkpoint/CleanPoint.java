@@ -1,5 +1,6 @@
-package akkord.persistence.log;
+package akkord.persistence.log.checkpoint;
 
+import akkord.persistence.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,17 +11,17 @@ import java.util.stream.Stream;
  * Up to where a log was compacted, as the name of an empty file {@code <offset>.compacted}. The smallest counts, and none is 0:
  * what is lost of it costs a pass over what is clean already.
  */
-final class CleanPoint {
+public final class CleanPoint {
 
-    static final String SUFFIX = ".compacted";
+    public static final String SUFFIX = ".compacted";
 
     private CleanPoint() {}
 
-    static long noted(Path folder) throws IOException {
+    public static long noted(Path folder) throws IOException {
         return all(folder).stream().mapToLong(Long::longValue).min().orElse(0);
     }
 
-    static void note(Path folder, long offset) throws IOException {
+    public static void note(Path folder, long offset) throws IOException {
         List<Long> former = all(folder);
         if (former.equals(List.of(offset))) return;
         Files.write(LogFiles.file(folder, offset, SUFFIX), new byte[0]);

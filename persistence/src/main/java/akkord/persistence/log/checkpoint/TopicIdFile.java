@@ -1,5 +1,7 @@
-package akkord.persistence.log;
+package akkord.persistence.log.checkpoint;
 
+import akkord.persistence.log.file.CheckedText;
+import akkord.persistence.log.file.Force;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
@@ -8,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code partition.metadata}: whose records a folder holds, so that a topic made anew never takes them for its own. */
-final class TopicIdFile {
+public final class TopicIdFile {
 
     static final String FILE = "partition.metadata";
     private static final String KEY = "topic_id: ";
@@ -21,7 +23,7 @@ final class TopicIdFile {
      *
      * @throws DamagedLogException the note cannot be read
      */
-    static TopicId readOrWrite(Path folder, TopicId topicId, Force force) throws IOException {
+    public static TopicId readOrWrite(Path folder, TopicId topicId, Force force) throws IOException {
         Path file = folder.resolve(FILE);
         CheckedText.Content content = CheckedText.read(file);
         List<String> lines = content.lines();
@@ -40,7 +42,7 @@ final class TopicIdFile {
     }
 
     /** Null when the folder does not say it. */
-    static @Nullable TopicId read(Path folder) throws IOException {
+    public static @Nullable TopicId read(Path folder) throws IOException {
         return parse(CheckedText.read(folder.resolve(FILE)).lines());
     }
 

@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.batch;
 
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.RecordBatch;
@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
  * Looks at a segment file whose headers cannot be trusted: whether a batch is what its checksum says, and where
  * the next good one stands. Reads in chunks, so that a flipped length cannot ask for memory. Single-threaded.
  */
-final class BatchSearch {
+public final class BatchSearch {
 
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int CRC_AT = 17;
@@ -23,13 +23,13 @@ final class BatchSearch {
     private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     private final ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
 
-    BatchSearch(FileChannel channel, long endPosition) {
+    public BatchSearch(FileChannel channel, long endPosition) {
         this.channel = channel;
         this.endPosition = endPosition;
     }
 
     /** Whether the checksum of the {@code size} bytes at {@code position}, all in the file, fits them. */
-    boolean isCrcValid(long position, int size) throws IOException {
+    public boolean isCrcValid(long position, int size) throws IOException {
         CRC32C crc = new CRC32C();
         long at = position + CRC_AT;
         int written = 0;
@@ -43,7 +43,7 @@ final class BatchSearch {
     }
 
     /** The first position behind {@code position} of a whole, valid batch of offsets in the range given; -1 if none. */
-    long next(long position, long offsetAbove, long offsetMax) throws IOException {
+    public long next(long position, long offsetAbove, long offsetMax) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(CHUNK_BYTES);
         int overlap = RecordBatch.HEADER_BYTES - 1;
         for (long from = position + 1; endPosition - from > overlap; from += CHUNK_BYTES - overlap) {
@@ -57,7 +57,7 @@ final class BatchSearch {
     }
 
     /** Where the whole, valid batches end that follow each other from {@code position} on. */
-    long endOfRun(long position, long offsetAbove, long offsetMax) throws IOException {
+    public long endOfRun(long position, long offsetAbove, long offsetMax) throws IOException {
         long at = position;
         while (endPosition - at >= RecordBatch.HEADER_BYTES && isBatch(header(at), 0, at, offsetAbove, offsetMax))
             at += RecordBatch.sizeInBytes(header, 0);
@@ -72,7 +72,7 @@ final class BatchSearch {
     }
 
     /** The header at {@code position}, in a buffer of its own; the file must hold it. */
-    ByteBuffer header(long position) throws IOException {
+    public ByteBuffer header(long position) throws IOException {
         fill(header, position, RecordBatch.HEADER_BYTES);
         return header;
     }

@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.batch;
 
 import akkord.persistence.log.producers.ProducerTable;
 import akkord.protocol.batch.MarkerBatch;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Goes from batch to batch through a segment file, reading only headers and markers, several at a time where batches are
  * small. Single-threaded; one buffer a thread.
  */
-final class HeaderWalk {
+public final class HeaderWalk {
 
     private static final int CHUNK_BYTES = 4096;
     private static final ThreadLocal<ByteBuffer> CHUNKS =
@@ -27,19 +27,19 @@ final class HeaderWalk {
     private int at;
 
     /** @param endPosition nothing at or behind it belongs to the walk */
-    HeaderWalk(FileChannel channel, long fromPosition, long endPosition) {
+    public HeaderWalk(FileChannel channel, long fromPosition, long endPosition) {
         this.channel = channel;
         this.position = fromPosition;
         this.endPosition = endPosition;
     }
 
     /** Where the batch stands that was read last. */
-    long position() {
+    public long position() {
         return position;
     }
 
     /** Reads the header at the present position; false at the end. A header that does not fit is a fault. */
-    boolean read() throws IOException, BadHeaderException {
+    public boolean read() throws IOException, BadHeaderException {
         if (position == endPosition) return false;
         if (endPosition - position < RecordBatch.HEADER_BYTES) throw bad("the file ends inside a batch header");
         load(RecordBatch.HEADER_BYTES);
@@ -52,36 +52,36 @@ final class HeaderWalk {
     }
 
     /** To the batch behind the one read last. */
-    void advance() {
+    public void advance() {
         position += size();
     }
 
-    int size() {
+    public int size() {
         return RecordBatch.sizeInBytes(chunk, at);
     }
 
-    long baseOffset() {
+    public long baseOffset() {
         return RecordBatch.baseOffset(chunk, at);
     }
 
-    long lastOffset() {
+    public long lastOffset() {
         return RecordBatch.lastOffset(chunk, at);
     }
 
-    int leaderEpoch() {
+    public int leaderEpoch() {
         return RecordBatch.partitionLeaderEpoch(chunk, at);
     }
 
-    long maxTimestamp() {
+    public long maxTimestamp() {
         return RecordBatch.maxTimestamp(chunk, at);
     }
 
-    int crc() {
+    public int crc() {
         return RecordBatch.crc(chunk, at);
     }
 
     /** Tells {@code table} of the batch read last. */
-    void replay(ProducerTable table, long nowMillis) throws IOException, BadHeaderException {
+    public void replay(ProducerTable table, long nowMillis) throws IOException, BadHeaderException {
         if (isControl()) load(MarkerBatch.BYTES_MAX);
         table.replay(chunk, at, nowMillis);
     }
@@ -92,7 +92,7 @@ final class HeaderWalk {
 
     /** The transaction that the batch read last has aborted here; null if it is something else. */
     @Nullable
-    AbortedEntry aborted() throws IOException, BadHeaderException {
+    public AbortedEntry aborted() throws IOException, BadHeaderException {
         if (!isControl()) return null;
         load(MarkerBatch.BYTES_MAX);
         return AbortedEntry.of(chunk, at);
@@ -122,14 +122,14 @@ final class HeaderWalk {
     }
 
     /** A header that cannot be. */
-    static final class BadHeaderException extends IOException {
+    public static final class BadHeaderException extends IOException {
 
         private static final long serialVersionUID = 1L;
 
-        final long position;
-        final String what;
+        public final long position;
+        public final String what;
 
-        BadHeaderException(long position, String what) {
+        public BadHeaderException(long position, String what) {
             super(what + " (at position " + position + ")");
             this.position = position;
             this.what = what;

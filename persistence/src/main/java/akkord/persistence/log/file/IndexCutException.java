@@ -1,10 +1,10 @@
-package akkord.persistence.log;
+package akkord.persistence.log.file;
 
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** The owner cut an index while it was read: whoever reads looks again, and finds it shorter. */
-final class IndexCutException extends IOException {
+public final class IndexCutException extends IOException {
 
     private static final long serialVersionUID = 1L;
 

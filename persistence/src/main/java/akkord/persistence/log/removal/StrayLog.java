@@ -1,5 +1,9 @@
-package akkord.persistence.log;
+package akkord.persistence.log.removal;
 
+import akkord.persistence.log.checkpoint.EpochCheckpoint;
+import akkord.persistence.log.checkpoint.TopicIdFile;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;
@@ -23,11 +27,11 @@ public record StrayLog(
     static final String SET_ASIDE_SUFFIX = "-stray";
 
     /** Of a partition, or set aside. */
-    static final Pattern FOLDER = Pattern.compile("(.+)-(\\d{1,9})(\\.[A-Za-z0-9_-]{22}(?:\\.\\d+)?(?:"
+    public static final Pattern FOLDER = Pattern.compile("(.+)-(\\d{1,9})(\\.[A-Za-z0-9_-]{22}(?:\\.\\d+)?(?:"
             + SET_ASIDE_SUFFIX + "|" + DamagedLogs.SUFFIX + "))?");
 
     /** Where a log of the partition can be kept, beside those that are kept already. */
-    static Path unusedFolder(Path logsFolder, TopicPartition partition, TopicId topic) {
+    public static Path unusedFolder(Path logsFolder, TopicPartition partition, TopicId topic) {
         for (int number = 1; ; number++) {
             String suffix = (number == 1 ? "" : "." + number) + SET_ASIDE_SUFFIX;
             Path folder = logsFolder.resolve(LogFiles.aside(LogFiles.noteName(partition, topic), suffix));
@@ -36,7 +40,7 @@ public record StrayLog(
     }
 
     /** @param folder whose name {@link #FOLDER} matches */
-    static StrayLog in(Path folder) throws IOException {
+    public static StrayLog in(Path folder) throws IOException {
         Matcher name = FOLDER.matcher(folder.getFileName().toString());
         if (!name.matches()) throw new IllegalArgumentException("no log's folder: " + folder);
         TopicPartition partition = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));

@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

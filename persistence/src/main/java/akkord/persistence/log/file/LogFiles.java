@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.file;
 
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
@@ -18,18 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The names of a log's files, and how a small file is replaced so that a crash leaves the old or the new one. */
-final class LogFiles {
+public final class LogFiles {
 
-    static final Logger LOG = LoggerFactory.getLogger("akkord.log");
+    public static final Logger LOG = LoggerFactory.getLogger("akkord.log");
 
-    static final String LOG_SUFFIX = ".log";
-    static final String INDEX_SUFFIX = ".index";
-    static final String TIME_INDEX_SUFFIX = ".timeindex";
-    static final String ABORTED_SUFFIX = ".txnindex";
-    static final String FILTER_SUFFIX = ".filter";
-    static final String SNAPSHOT_SUFFIX = ".snapshot";
+    public static final String LOG_SUFFIX = ".log";
+    public static final String INDEX_SUFFIX = ".index";
+    public static final String TIME_INDEX_SUFFIX = ".timeindex";
+    public static final String ABORTED_SUFFIX = ".txnindex";
+    public static final String FILTER_SUFFIX = ".filter";
+    public static final String SNAPSHOT_SUFFIX = ".snapshot";
     /** No topic's name holds it. */
-    static final String NOTE_SEPARATOR = "@";
+    public static final String NOTE_SEPARATOR = "@";
 
     /** Of the partition's name; the end tells more than the beginning. */
     private static final int ASIDE_CHARS_MAX = 150;
@@ -48,16 +48,16 @@ final class LogFiles {
      * Under which small files of the node note something of a log: with the topic's id, so that nothing that was noted
      * of a former topic is taken for one made later under its name.
      */
-    static String noteName(TopicPartition partition, TopicId topicId) {
+    public static String noteName(TopicPartition partition, TopicId topicId) {
         return partition + NOTE_SEPARATOR + topicId;
     }
 
-    static String partitionOf(String noteName) {
+    public static String partitionOf(String noteName) {
         return noteName.substring(0, noteName.indexOf(NOTE_SEPARATOR));
     }
 
     /** Whether {@code noteName} is that of a log of this partition, of whatever topic of that name. */
-    static boolean isNoteOf(TopicPartition partition, String noteName) {
+    public static boolean isNoteOf(TopicPartition partition, String noteName) {
         return noteName.startsWith(partition + NOTE_SEPARATOR);
     }
 
@@ -65,45 +65,45 @@ final class LogFiles {
      * What the folder of a log is called that makes room for another: beside the folders of partitions, which all end with a
      * number, and short however long the topic's name is.
      */
-    static String aside(String noteName, String suffix) {
+    public static String aside(String noteName, String suffix) {
         String partition = partitionOf(noteName);
         String id = noteName.substring(partition.length() + NOTE_SEPARATOR.length());
         return partition.substring(Math.max(0, partition.length() - ASIDE_CHARS_MAX)) + "." + id + suffix;
     }
 
-    static Path folder(Path logsFolder, TopicPartition partition) {
+    public static Path folder(Path logsFolder, TopicPartition partition) {
         return logsFolder.resolve(partition.toString());
     }
 
     /** Twenty digits, so that names sort as offsets do. */
-    static Path file(Path folder, long baseOffset, String suffix) {
+    public static Path file(Path folder, long baseOffset, String suffix) {
         return folder.resolve(String.format("%020d%s", baseOffset, suffix));
     }
 
     /** The file of a segment's batches. @param rounds 0 unless it was compacted; larger each time */
-    static Path segment(Path folder, long baseOffset, long rounds) {
+    public static Path segment(Path folder, long baseOffset, long rounds) {
         return file(folder, baseOffset, rounds == 0 ? LOG_SUFFIX : "." + rounds + LOG_SUFFIX);
     }
 
     /** Of the segment that {@code file} belongs to, as {@link #segment} has it. */
-    static long rounds(Path file) {
+    public static long rounds(Path file) {
         Matcher name = COMPACTED.matcher(file.getFileName().toString());
         return name.matches() ? Long.parseLong(name.group(1)) : 0;
     }
 
     /** Another file of the same segment. */
-    static Path beside(Path segmentFile, String suffix) {
+    public static Path beside(Path segmentFile, String suffix) {
         String name = segmentFile.getFileName().toString();
         return segmentFile.resolveSibling(name.substring(0, name.length() - LOG_SUFFIX.length()) + suffix);
     }
 
     /** The base offset in the name of a segment file, or -1 if it is not one. */
-    static long baseOffset(Path segmentFile) {
+    public static long baseOffset(Path segmentFile) {
         return offset(segmentFile, LOG_SUFFIX);
     }
 
     /** The offset in the name of a file of that kind, or -1 if it is not one. */
-    static long offset(Path file, String suffix) {
+    public static long offset(Path file, String suffix) {
         String name = file.getFileName().toString();
         if (!name.endsWith(suffix)) return -1;
         Matcher stem = STEM.matcher(name.substring(0, name.length() - suffix.length()));
@@ -129,12 +129,12 @@ final class LogFiles {
     }
 
     /** Of the partitions whose logs are here. */
-    static List<String> partitionFolders(Path logsFolder) throws IOException {
+    public static List<String> partitionFolders(Path logsFolder) throws IOException {
         return folders(logsFolder, PARTITION_FOLDER);
     }
 
     /** The names of the folders in {@code parent} that {@code pattern} matches whole. */
-    static List<String> folders(Path parent, Pattern pattern) throws IOException {
+    public static List<String> folders(Path parent, Pattern pattern) throws IOException {
         try (Stream<Path> all = Files.list(parent)) {
             return all.filter(folder ->
                             pattern.matcher(folder.getFileName().toString()).matches())
@@ -145,13 +145,13 @@ final class LogFiles {
     }
 
     /** Removes the files in a folder, which stays. */
-    static void deleteFiles(Path folder) throws IOException {
+    public static void deleteFiles(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : (Iterable<Path>) files::iterator) Files.deleteIfExists(file);
         }
     }
 
-    static Path parent(Path path) {
+    public static Path parent(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         if (parent == null) throw new IllegalArgumentException("no parent folder: " + path);
         return parent;

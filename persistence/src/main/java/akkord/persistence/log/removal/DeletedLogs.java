@@ -1,5 +1,9 @@
-package akkord.persistence.log;
+package akkord.persistence.log.removal;
 
+import akkord.persistence.log.checkpoint.HighWatermarks;
+import akkord.persistence.log.checkpoint.RecoveryPoints;
+import akkord.persistence.log.checkpoint.TopicIdFile;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;
@@ -17,7 +21,7 @@ import java.util.regex.Pattern;
  * are on the disk without that log: a replica that comes back after a kill would be held to what its former self had. So a
  * deletion writes no note, which costs more the more logs there are and cannot be done on a full disk. Any thread.
  */
-final class DeletedLogs {
+public final class DeletedLogs {
 
     private static final String SUFFIX = ".deleted";
 
@@ -29,14 +33,14 @@ final class DeletedLogs {
     private final HighWatermarks highWatermarks;
     private final Set<Path> emptied = ConcurrentHashMap.newKeySet();
 
-    DeletedLogs(Path logsFolder, RecoveryPoints recoveryPoints, HighWatermarks highWatermarks) {
+    public DeletedLogs(Path logsFolder, RecoveryPoints recoveryPoints, HighWatermarks highWatermarks) {
         this.logsFolder = logsFolder;
         this.recoveryPoints = recoveryPoints;
         this.highWatermarks = highWatermarks;
     }
 
     /** Does what an earlier run has left undone. */
-    void finish() throws IOException {
+    public void finish() throws IOException {
         Set<String> names = new HashSet<>(LogFiles.folders(logsFolder, FOLDER));
         if (names.isEmpty()) return;
         recoveryPoints.removeIf(note -> names.contains(LogFiles.aside(note, SUFFIX)));
@@ -56,7 +60,7 @@ final class DeletedLogs {
     }
 
     /** Of a log that is not open; none is fine. */
-    void delete(TopicPartition partition) throws IOException {
+    public void delete(TopicPartition partition) throws IOException {
         Path folder = LogFiles.folder(logsFolder, partition);
         TopicId topic = TopicIdFile.read(folder);
         if (topic == null) {
@@ -67,7 +71,7 @@ final class DeletedLogs {
     }
 
     /** Half of a deletion: what is left of it is to {@link #empty} that folder. */
-    Path putAway(TopicPartition partition, TopicId topic) throws IOException {
+    public Path putAway(TopicPartition partition, TopicId topic) throws IOException {
         String note = LogFiles.noteName(partition, topic);
         Path away = moveAway(LogFiles.folder(logsFolder, partition), note);
         recoveryPoints.remove(note);
@@ -76,7 +80,7 @@ final class DeletedLogs {
     }
 
     /** Of which nothing is noted any more. */
-    void deleteSetAside(Path folder, TopicPartition partition, TopicId topic) throws IOException {
+    public void deleteSetAside(Path folder, TopicPartition partition, TopicId topic) throws IOException {
         empty(moveAway(folder, LogFiles.noteName(partition, topic)));
     }
 
@@ -97,13 +101,13 @@ final class DeletedLogs {
         Files.delete(folder);
     }
 
-    void empty(Path folder) throws IOException {
+    public void empty(Path folder) throws IOException {
         LogFiles.deleteFiles(folder);
         emptied.add(folder);
     }
 
     /** Before a log gets a folder: nothing on the disk may say that there was more in it. */
-    synchronized void forget(String noteName) throws IOException {
+    public synchronized void forget(String noteName) throws IOException {
         Path former = logsFolder.resolve(LogFiles.aside(noteName, SUFFIX));
         if (!Files.exists(former)) return;
         // its deletion may have failed half-way, and what is left would name this log as deleted at the next start
@@ -112,12 +116,12 @@ final class DeletedLogs {
     }
 
     /** No note is written from here on, so what is not forgotten yet is left to the next start. */
-    synchronized void close() {
+    public synchronized void close() {
         emptied.clear();
     }
 
     /** Writes the notes down without the logs that are gone, which then need not be remembered. */
-    synchronized void forget() throws IOException {
+    public synchronized void forget() throws IOException {
         List<Path> gone = List.copyOf(emptied);
         if (gone.isEmpty()) return;
         recoveryPoints.write();

@@ -1,5 +1,7 @@
-package akkord.persistence.log;
+package akkord.persistence.log.checkpoint;
 
+import akkord.persistence.log.file.CheckedText;
+import akkord.persistence.log.file.Force;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,11 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * How far each log of a node was known to be committed, by {@link LogFiles#noteName}, in one file that is replaced whole. An older, lower one is
+ * How far each log of a node was known to be committed, by {@code LogFiles.noteName}, in one file that is replaced whole. An older, lower one is
  * safe: so it is not forced to the disk more often than it is asked to be, and a file that is lost costs nothing but
  * that a new leader has to find out anew.
  */
-final class HighWatermarks {
+public final class HighWatermarks {
 
     static final String FILE = "high-watermarks";
 
@@ -29,7 +31,7 @@ final class HighWatermarks {
         this.force = force;
     }
 
-    static HighWatermarks open(Path logsFolder, Force force) throws IOException {
+    public static HighWatermarks open(Path logsFolder, Force force) throws IOException {
         HighWatermarks read = new HighWatermarks(logsFolder.resolve(FILE), force);
         List<String> lines = CheckedText.read(read.file).lines();
         if (lines == null) return read;
@@ -41,32 +43,32 @@ final class HighWatermarks {
     }
 
     /** 0 when nothing is known of it. */
-    long of(String logName) {
+    public long of(String logName) {
         return offsets.getOrDefault(logName, 0L);
     }
 
-    void put(String logName, long offset) {
+    public void put(String logName, long offset) {
         Long before = offsets.put(logName, offset);
         if (before == null || before != offset) changed = true;
     }
 
     /** Of a log that is gone. */
-    void remove(String logName) {
+    public void remove(String logName) {
         if (offsets.remove(logName) != null) changed = true;
     }
 
     /** Of logs that are gone. */
-    void removeIf(Predicate<String> isGone) {
+    public void removeIf(Predicate<String> isGone) {
         if (offsets.keySet().removeIf(isGone)) changed = true;
     }
 
     /** From here on the file is that of whoever opens the folder next. */
-    synchronized void close() {
+    public synchronized void close() {
         closed = true;
     }
 
     /** Writes the file if anything in it is new. */
-    synchronized void write() throws IOException {
+    public synchronized void write() throws IOException {
         if (!changed || closed) return;
         changed = false;
         List<String> lines = new ArrayList<>(offsets.size());

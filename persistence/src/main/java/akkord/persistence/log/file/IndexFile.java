@@ -1,4 +1,4 @@
-package akkord.persistence.log;
+package akkord.persistence.log.file;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * into memory, so that resident memory does not grow with the backlog; a look-up costs a few small reads that
  * the page cache answers. An index is never trusted and never forced: it can be built again from the log.
  */
-final class IndexFile {
+public final class IndexFile {
 
     private static final int TAIL_ENTRIES = 128;
 
@@ -27,7 +27,7 @@ final class IndexFile {
 
     /** @param fileEntries entries in the file, -1 when nobody has looked yet @param tail none when empty */
     private record State(int fileEntries, @Nullable ByteBuffer tail, int tailEntries) {
-        int entries() {
+        public int entries() {
             return fileEntries + tailEntries;
         }
     }
@@ -40,20 +40,20 @@ final class IndexFile {
     }
 
     /** An index whose file is looked at when it is first needed. */
-    static IndexFile open(FileCache files, Path path, int entryBytes) {
+    public static IndexFile open(FileCache files, Path path, int entryBytes) {
         return new IndexFile(files, path, entryBytes, -1);
     }
 
-    Path path() {
+    public Path path() {
         return path;
     }
 
-    int entries() throws IOException {
+    public int entries() throws IOException {
         return loaded().entries();
     }
 
     /** Entry {@code number}, as a buffer of one entry from position 0. */
-    ByteBuffer entry(int number) throws IOException {
+    public ByteBuffer entry(int number) throws IOException {
         State now = loaded();
         ByteBuffer tail = now.tail;
         if (number >= now.fileEntries && tail != null)
@@ -71,7 +71,7 @@ final class IndexFile {
 
     /** The last entry that {@code isBefore} holds for, as it does for all before that one; null if for none. */
     @Nullable
-    ByteBuffer last(Predicate<ByteBuffer> isBefore) throws IOException {
+    public ByteBuffer last(Predicate<ByteBuffer> isBefore) throws IOException {
         int low = 0;
         int high = entries() - 1;
         ByteBuffer found = null;
@@ -93,7 +93,7 @@ final class IndexFile {
      * full and cannot be written, the entry is left out: a sparser index only costs time, while an append whose
      * records are in the log already must not fail for it.
      */
-    void append(long first, int second) throws IOException {
+    public void append(long first, int second) throws IOException {
         State now = loaded();
         if (now.tailEntries == TAIL_ENTRIES) {
             try {
@@ -113,7 +113,7 @@ final class IndexFile {
     }
 
     /** Writes what is buffered and drops the buffer. Owner only. */
-    void flush() throws IOException {
+    public void flush() throws IOException {
         State now = loaded();
         ByteBuffer tail = now.tail;
         if (tail == null || now.tailEntries == 0) return;
@@ -127,7 +127,7 @@ final class IndexFile {
     }
 
     /** Keeps the first {@code entries}. Owner only. */
-    void truncate(int entries) throws IOException {
+    public void truncate(int entries) throws IOException {
         flush();
         State now = loaded();
         if (entries >= now.fileEntries) return;
@@ -137,7 +137,7 @@ final class IndexFile {
         state = new State(entries, null, 0);
     }
 
-    void delete() throws IOException {
+    public void delete() throws IOException {
         files.forget(path);
         Files.deleteIfExists(path);
     }

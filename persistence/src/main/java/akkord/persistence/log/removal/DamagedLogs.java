@@ -1,5 +1,10 @@
-package akkord.persistence.log;
+package akkord.persistence.log.removal;
 
+import akkord.persistence.log.checkpoint.HighWatermarks;
+import akkord.persistence.log.checkpoint.RecoveryPoints;
+import akkord.persistence.log.checkpoint.TopicIdFile;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;
@@ -17,7 +22,7 @@ import java.util.stream.Stream;
  */
 public final class DamagedLogs {
 
-    static final String SUFFIX = "-damaged";
+    public static final String SUFFIX = "-damaged";
 
     private static final Pattern FOLDER = Pattern.compile(".+" + SUFFIX);
 
@@ -35,7 +40,8 @@ public final class DamagedLogs {
     }
 
     /** With what an earlier run has set aside. */
-    static DamagedLogs open(Path logsFolder, RecoveryPoints recoveryPoints, HighWatermarks highWatermarks, Force force)
+    public static DamagedLogs open(
+            Path logsFolder, RecoveryPoints recoveryPoints, HighWatermarks highWatermarks, Force force)
             throws IOException {
         DamagedLogs logs = new DamagedLogs(logsFolder, recoveryPoints, highWatermarks, force);
         for (String name : LogFiles.folders(logsFolder, FOLDER)) logs.kept.add(logsFolder.resolve(name));
@@ -76,7 +82,7 @@ public final class DamagedLogs {
         return drop(aside(partition, topicId));
     }
 
-    synchronized long drop(Path aside) throws IOException {
+    public synchronized long drop(Path aside) throws IOException {
         long bytes = bytes(aside);
         if (Files.exists(aside)) delete(aside);
         kept.remove(aside);
@@ -84,7 +90,7 @@ public final class DamagedLogs {
     }
 
     /** Of whatever topic had that name. */
-    synchronized void dropAll(TopicPartition partition) throws IOException {
+    public synchronized void dropAll(TopicPartition partition) throws IOException {
         for (Path aside : Set.copyOf(kept)) {
             TopicId topic = TopicIdFile.read(aside);
             if (topic != null && aside.equals(aside(partition, topic))) drop(aside);

@@ -1,7 +1,8 @@
-package akkord.persistence.log;
+package akkord.persistence.log.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.persistence.log.Batches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,8 @@
-package akkord.persistence.log;
+package akkord.persistence.log.checkpoint;
 
+import akkord.persistence.log.file.CheckedText;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * nothing is known of the logs that are there: each is scanned from its start, only a torn tail of a last segment is cut,
  * and the file names the partition, and no point, until the log has a new one.
  */
-final class RecoveryPoints {
+public final class RecoveryPoints {
 
-    static final String FILE = "recovery-points";
+    public static final String FILE = "recovery-points";
 
     private final Path file;
     private final Force force;
@@ -39,7 +42,7 @@ final class RecoveryPoints {
         this.force = force;
     }
 
-    static RecoveryPoints open(Path logsFolder, Force force) throws IOException {
+    public static RecoveryPoints open(Path logsFolder, Force force) throws IOException {
         Path file = logsFolder.resolve(FILE);
         RecoveryPoints points = new RecoveryPoints(file, force);
         CheckedText.Content content = CheckedText.read(file);
@@ -72,13 +75,13 @@ final class RecoveryPoints {
                             Integer.parseInt(fields[4])));
     }
 
-    boolean has(String logName) {
+    public boolean has(String logName) {
         return points.containsKey(logName);
     }
 
     /** Null when nothing is known of that log. */
     @Nullable
-    RecoveryPoint of(String logName) {
+    public RecoveryPoint of(String logName) {
         RecoveryPoint point = points.get(logName);
         if (point != null) return point;
         return unknown.contains(LogFiles.partitionOf(logName)) ? null : RecoveryPoint.NOTHING_FORCED;
@@ -88,7 +91,7 @@ final class RecoveryPoints {
      * The same, of a log that is about to be opened. A checkpoint names a log here before it notes epochs in its folder: one
      * that has such notes and is not named is not new, but has lost its point.
      */
-    synchronized @Nullable RecoveryPoint opening(String logName, Path folder) {
+    public synchronized @Nullable RecoveryPoint opening(String logName, Path folder) {
         RecoveryPoint point = of(logName);
         if (point == null || points.containsKey(logName)) return point;
         if (Files.exists(folder.resolve(EpochCheckpoint.FILE))) {
@@ -100,44 +103,53 @@ final class RecoveryPoints {
         return point;
     }
 
-    synchronized void put(String logName, RecoveryPoint point) {
+    public synchronized void put(String logName, RecoveryPoint point) {
         RecoveryPoint former = points.put(logName, point);
         if (former == null) newNames.add(logName);
         if (unknown.remove(LogFiles.partitionOf(logName)) || !point.equals(former)) changed = true;
     }
 
+    /** Before a log is cut to {@code end}: returns when the file names nothing behind it. */
+    public void lowerTo(String logName, RecoveryPoint end) throws IOException {
+        RecoveryPoint point = of(logName);
+        if (point == null || point.offset() <= end.offset()) return;
+        long start = Math.min(point.logStartOffset(), end.offset());
+        put(logName, end.withStart(start));
+        write();
+    }
+
     /** Written down by whoever writes next: a start inside a segment may be forgotten by a crash. */
-    synchronized void moveStart(String logName, long start) {
+    public synchronized void moveStart(String logName, long start) {
         RecoveryPoint point = points.get(logName);
         if (point != null) put(logName, point.withStart(start));
     }
 
     /** Of a log that is gone. */
-    synchronized void remove(String logName) {
+    public synchronized void remove(String logName) {
         boolean noted = points.remove(logName) != null;
         newNames.remove(logName);
         if (unknown.remove(LogFiles.partitionOf(logName)) || noted) changed = true;
     }
 
     /** Of logs that are gone. */
-    synchronized void removeIf(Predicate<String> isGone) {
+    public synchronized void removeIf(Predicate<String> isGone) {
         boolean noted = points.keySet().removeIf(isGone);
         newNames.removeIf(isGone);
         if (unknown.removeIf(partition -> isGone.test(partition + LogFiles.NOTE_SEPARATOR)) || noted) changed = true;
     }
 
     /** Returns when the file has a line for this log; it gets one for every other, too, that was opened before the call. */
-    synchronized void writeName(String logName) throws IOException {
+    public synchronized void writeName(String logName) throws IOException {
         if (newNames.contains(logName)) write();
     }
 
     /** From here on the file is that of whoever opens the folder next. */
-    synchronized void close() {
+    public synchronized void close() {
         closed = true;
     }
 
     /** Writes the file if anything in it is new. */
-    synchronized void write() throws IOException {
+    public synchronized void write() throws IOException {
         if (!changed || closed) return;
         List<String> lines = new ArrayList<>(points.size() + unknown.size());
         lines.addAll(unknown);
