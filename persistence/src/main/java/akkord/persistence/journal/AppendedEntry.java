@@ -1,5 +1,7 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.state.Entry;
+import akkord.persistence.journal.state.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,6 +1,7 @@
 package akkord.persistence.journal;
 
 import akka.actor.Scheduler;
+import akkord.persistence.journal.state.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

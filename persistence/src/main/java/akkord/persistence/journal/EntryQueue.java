@@ -1,5 +1,6 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.state.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.state.JournalState;
+import akkord.persistence.journal.state.Operation;
+import akkord.persistence.journal.state.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /** How what runs on this node reaches the journal: by its own files, or through other voters. */

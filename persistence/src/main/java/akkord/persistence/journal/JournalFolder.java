@@ -1,5 +1,7 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.file.LoggedVoters;
+import akkord.persistence.journal.file.RaftLogFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

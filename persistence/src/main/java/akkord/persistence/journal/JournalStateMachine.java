@@ -1,5 +1,11 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.file.SnapshotFiles;
+import akkord.persistence.journal.state.Entry;
+import akkord.persistence.journal.state.JournalState;
+import akkord.persistence.journal.state.Operation;
+import akkord.persistence.journal.state.Outcome;
+import akkord.persistence.journal.state.StateFile;
 import akkord.persistence.log.file.Force;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,7 +87,7 @@ final class JournalStateMachine extends BaseStateMachine {
 
     /**
      * A snapshot from the leader has come and is given its name next. Ratis 3.3.0 forces nothing of it, and counts on it at once;
-     * its name is forced in {@link AkkaServerRpc}.
+     * its name is forced in {@code AkkaServerRpc}.
      */
     @Override
     public void pause() {

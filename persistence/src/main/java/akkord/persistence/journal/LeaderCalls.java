@@ -1,6 +1,9 @@
 package akkord.persistence.journal;
 
 import akkord.persistence.journal.peer.PeerCalls;
+import akkord.persistence.journal.rpc.CallKind;
+import akkord.persistence.journal.state.JournalState;
+import akkord.persistence.journal.state.Operation;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Brings a request to whoever leads, here or on another node, and again when the leader is lost, until a deadline.
- * A request may so be served twice: an {@link Entry} may, as {@link History} recognises a repeat.
+ * A request may so be served twice: an {@code Entry} may, as {@code History} recognises a repeat.
  */
 final class LeaderCalls {
 

@@ -1,5 +1,6 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.state.Entry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,6 +1,9 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.file.RaftLogFiles;
 import akkord.persistence.journal.peer.PeerCalls;
+import akkord.persistence.journal.rpc.AkkaRpc;
+import akkord.persistence.journal.rpc.CallKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -223,7 +226,7 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Where an entry is in the log, and its outcomes as {@link Entry} writes them. */
+    /** Where an entry is in the log, and its outcomes as {@code Entry} writes them. */
     record Applied(long index, byte[] outcomes) {}
 
     /** Completes once the entry is committed and applied here. Leader only. */

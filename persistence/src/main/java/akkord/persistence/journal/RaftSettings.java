@@ -1,5 +1,6 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.rpc.AkkaRpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

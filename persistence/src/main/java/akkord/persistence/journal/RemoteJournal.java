@@ -1,6 +1,11 @@
 package akkord.persistence.journal;
 
 import akkord.persistence.journal.peer.PeerCalls;
+import akkord.persistence.journal.rpc.CallKind;
+import akkord.persistence.journal.state.JournalState;
+import akkord.persistence.journal.state.Operation;
+import akkord.persistence.journal.state.Outcome;
+import akkord.persistence.journal.state.StateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.state.Operation;
+
 /** A write that does not begin right after what the journal holds: another incarnation of the actor wrote since. */
 public final class StaleWriterException extends RuntimeException {
     StaleWriterException(Operation.Write write, long highest) {

@@ -1,5 +1,8 @@
 package akkord.persistence.journal;
 
+import akkord.persistence.journal.state.Entry;
+import akkord.persistence.journal.state.Operation;
+import akkord.persistence.journal.state.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

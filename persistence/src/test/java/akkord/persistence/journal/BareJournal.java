@@ -2,6 +2,9 @@ package akkord.persistence.journal;
 
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
+import akkord.persistence.journal.state.History;
+import akkord.persistence.journal.state.Operation;
+import akkord.persistence.journal.state.Outcome;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.charset.StandardCharsets;

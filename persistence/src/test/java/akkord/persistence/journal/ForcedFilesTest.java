@@ -5,6 +5,7 @@ import static akkord.persistence.journal.JournalCluster.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.persistence.journal.JournalCluster.Node;
+import akkord.persistence.journal.file.RaftLogFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

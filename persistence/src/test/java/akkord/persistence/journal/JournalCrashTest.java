@@ -7,6 +7,7 @@ import akka.persistence.PersistentRepr;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.testkit.javadsl.TestKit;
+import akkord.persistence.journal.state.History;
 import com.typesafe.config.ConfigFactory;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;

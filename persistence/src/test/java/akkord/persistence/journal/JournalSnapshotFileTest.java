@@ -3,6 +3,7 @@ package akkord.persistence.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.journal.file.RaftLogFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

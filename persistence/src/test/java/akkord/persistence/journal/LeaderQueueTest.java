@@ -3,6 +3,9 @@ package akkord.persistence.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.journal.state.Entry;
+import akkord.persistence.journal.state.Operation;
+import akkord.persistence.journal.state.Outcome;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.persistence.journal.JournalCluster.Node;
+import akkord.persistence.journal.file.RaftLogFiles;
 import akkord.persistence.journal.peer.PeerCalls;
+import akkord.persistence.journal.rpc.CallKind;
+import akkord.persistence.journal.state.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

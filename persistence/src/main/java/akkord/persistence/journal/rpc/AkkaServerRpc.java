@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.rpc;
 
 import akkord.persistence.journal.peer.PeerCalls;
 import akkord.persistence.log.file.Force;
@@ -28,7 +28,7 @@ import org.apache.ratis.util.ProtoUtils;
 
 /**
  * One Raft server's calls to its peers and theirs to it, as Ratis' protobuf. Ratis calls from a thread per peer and
- * waits. There is no read index: {@link ReadBarrier} says why.
+ * waits. There is no read index: {@code ReadBarrier} says why.
  */
 final class AkkaServerRpc implements RaftServerRpc {
 

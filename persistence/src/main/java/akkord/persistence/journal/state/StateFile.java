@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  *
  * <p>Read and written id by id: in memory is what is kept, and one id twice.
  */
-final class StateFile {
+public final class StateFile {
 
     private static final int MAGIC = 0x414B4A53;
     private static final int NONE_FORGOTTEN = 1;
@@ -35,10 +35,10 @@ final class StateFile {
     private StateFile() {}
 
     /** All that a file holds; see {@link JournalState}. */
-    record Contents(long forgottenTo, Map<String, History> histories) {}
+    public record Contents(long forgottenTo, Map<String, History> histories) {}
 
     /** Writes and syncs; the caller renames it into place. */
-    static void write(Path file, Contents contents) throws IOException {
+    public static void write(Path file, Contents contents) throws IOException {
         try (FileOutputStream raw = new FileOutputStream(file.toFile());
                 DataOutputStream out = new DataOutputStream(new BufferedOutputStream(raw, BUFFER_BYTES))) {
             out.writeInt(MAGIC);
@@ -61,7 +61,7 @@ final class StateFile {
     }
 
     /** @throws IOException naming the file when it is damaged or of a version this program does not know */
-    static Contents read(Path file) throws IOException {
+    public static Contents read(Path file) throws IOException {
         try (DataInputStream in =
                 new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES))) {
             return decode(in, Files.size(file));
@@ -85,7 +85,7 @@ final class StateFile {
         }
     }
 
-    static Contents decodeOne(byte[] bytes) throws IOException {
+    public static Contents decodeOne(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         long forgottenTo = in.readLong();
         return new Contents(

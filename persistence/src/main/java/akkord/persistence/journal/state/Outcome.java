@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 /**
  * What became of one operation.
@@ -6,4 +6,4 @@ package akkord.persistence.journal;
  * @param accepted false when a write did not begin right after the highest sequence number
  * @param highestSequenceNr of its persistence id, afterwards
  */
-record Outcome(boolean accepted, long highestSequenceNr) {}
+public record Outcome(boolean accepted, long highestSequenceNr) {}

@@ -1,5 +1,6 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.file;
 
+import akkord.persistence.journal.state.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The snapshot files of the journal's state at start: the newest whole one is used. A damaged one is set aside
  * as {@code .corrupt} when the log reaches back to the one before it; otherwise the start is refused.
  */
-final class SnapshotFiles {
+public final class SnapshotFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
     private static final String SET_ASIDE = ".corrupt";
@@ -30,16 +31,16 @@ final class SnapshotFiles {
     private SnapshotFiles() {}
 
     /** A file by its name; newer ones have higher indexes. */
-    record Named(Path file, TermIndex at) {}
+    public record Named(Path file, TermIndex at) {}
 
     /** The state as of {@code at}. */
-    record Loaded(TermIndex at, StateFile.Contents contents) {}
+    public record Loaded(TermIndex at, StateFile.Contents contents) {}
 
     /**
      * Ratis 3.3.0 sets the folder with the snapshots aside before it puts the one that a leader sent in its place. Who was killed
      * between the two has the former one still.
      */
-    static void restoreFolder(Path root) throws IOException {
+    public static void restoreFolder(Path root) throws IOException {
         Path folder = root.resolve("sm");
         try (var aside = Files.newDirectoryStream(root, "sm.tmp*")) {
             for (Path former : aside) {
@@ -50,7 +51,7 @@ final class SnapshotFiles {
     }
 
     /** What fails leaves nothing behind: on a full disk it would hold the space that the log waits for. */
-    static MD5Hash write(Path target, StateFile.Contents contents) throws IOException {
+    public static MD5Hash write(Path target, StateFile.Contents contents) throws IOException {
         Path draft = target.resolveSibling(DRAFT + target.getFileName());
         try {
             StateFile.write(draft, contents);
@@ -64,7 +65,7 @@ final class SnapshotFiles {
     }
 
     /** Newest first. */
-    static List<Named> list(Path folder) throws IOException {
+    public static List<Named> list(Path folder) throws IOException {
         List<Named> found = new ArrayList<>();
         try (var files = Files.newDirectoryStream(folder)) {
             for (Path file : files) {
@@ -84,7 +85,7 @@ final class SnapshotFiles {
      * @param log the folder of Raft's log
      * @throws IOException naming the damaged file, when the log does not reach back to a whole snapshot
      */
-    static @Nullable Loaded load(Path folder, Path log) throws IOException {
+    public static @Nullable Loaded load(Path folder, Path log) throws IOException {
         deleteDrafts(folder);
         List<Named> named = list(folder);
         long logFrom = RaftLogFiles.firstIndex(log);

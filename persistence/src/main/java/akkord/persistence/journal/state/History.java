@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What is kept of one persistence id. Not safe for several threads: {@link JournalState} guards it. */
-final class History {
+public final class History {
 
     private static final byte[] NONE = {};
 
@@ -27,10 +27,10 @@ final class History {
     }
 
     /** {@code bytes} is Akka's serialized snapshot. */
-    record StoredSnapshot(long sequenceNr, long timestampMillis, byte[] bytes) {}
+    public record StoredSnapshot(long sequenceNr, long timestampMillis, byte[] bytes) {}
 
     /** One stored event and its number. */
-    record StoredEvent(long sequenceNr, byte[] bytes) {}
+    public record StoredEvent(long sequenceNr, byte[] bytes) {}
 
     long highest() {
         return highest;

@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.file;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * The voters that the files of Raft's log name. Ratis notes them in a file of their own only when the entry has been applied: a
  * crash just before would else let a node forget with whom it votes.
  */
-final class LoggedVoters {
+public final class LoggedVoters {
 
     private LoggedVoters() {}
 
     /** The last entry that changes them; null when there is none. The log must have been healed. */
-    static @Nullable LogEntryProto last(Path log) throws IOException {
+    public static @Nullable LogEntryProto last(Path log) throws IOException {
         if (!Files.isDirectory(log)) return null;
         LogEntryProto last = null;
         try (var files = Files.newDirectoryStream(log, "log_*")) {

@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.rpc;
 
 import akkord.persistence.journal.peer.PeerCalls;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public final class AkkaRpc implements RpcType {
     private static final String PEERS = "akkord.peers";
     private static final String TIMEOUT = "akkord.timeout";
 
-    static Parameters parameters(PeerCalls peers, Duration timeout) {
+    public static Parameters parameters(PeerCalls peers, Duration timeout) {
         Parameters parameters = new Parameters();
         parameters.put(PEERS, peers, PeerCalls.class);
         parameters.put(TIMEOUT, timeout, Duration.class);

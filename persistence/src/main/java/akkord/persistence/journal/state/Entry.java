@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -12,16 +12,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /** One Raft entry, as bytes: a version, a count, the operations. Its reply: an outcome for each of them. */
-final class Entry {
+public final class Entry {
 
-    static final int HEADER_BYTES = 5;
+    public static final int HEADER_BYTES = 5;
 
     private static final int VERSION = 1;
     private static final int OUTCOME_BYTES = 9;
 
     private Entry() {}
 
-    static byte[] encode(List<Operation> operations, int sizeBytes) {
+    public static byte[] encode(List<Operation> operations, int sizeBytes) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(sizeBytes);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(VERSION);
@@ -33,7 +33,7 @@ final class Entry {
         return bytes.toByteArray();
     }
 
-    static List<Operation> decode(byte[] bytes) throws IOException {
+    public static List<Operation> decode(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         int version = in.readByte();
         if (version != VERSION) throw new IOException("Journal entry of unknown version " + version + ".");
@@ -44,7 +44,7 @@ final class Entry {
     }
 
     /** One entry with the operations of all, in that order. */
-    static byte[] join(List<byte[]> entries, int sizeBytes) {
+    public static byte[] join(List<byte[]> entries, int sizeBytes) {
         ByteBuffer joined = ByteBuffer.allocate(sizeBytes).put((byte) VERSION).putInt(0);
         int count = 0;
         for (byte[] entry : entries) {
@@ -59,7 +59,7 @@ final class Entry {
     }
 
     /** Of the outcomes of joined entries those of each. */
-    static List<byte[]> split(byte[] outcomes, List<byte[]> entries) {
+    public static List<byte[]> split(byte[] outcomes, List<byte[]> entries) {
         List<byte[]> each = new ArrayList<>(entries.size());
         int from = 4;
         for (byte[] entry : entries) {
@@ -74,7 +74,7 @@ final class Entry {
         return each;
     }
 
-    static byte[] encodeOutcomes(List<Outcome> outcomes) {
+    public static byte[] encodeOutcomes(List<Outcome> outcomes) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(4 + OUTCOME_BYTES * outcomes.size());
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeInt(outcomes.size());
@@ -88,7 +88,7 @@ final class Entry {
         return bytes.toByteArray();
     }
 
-    static List<Outcome> decodeOutcomes(byte[] bytes) throws IOException {
+    public static List<Outcome> decodeOutcomes(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         int count = in.readInt();
         List<Outcome> outcomes = new ArrayList<>();

@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

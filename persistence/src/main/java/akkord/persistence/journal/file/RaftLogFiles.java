@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.file;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A file: 8 bytes, then entries: a protobuf varint, so many bytes, CRC-32C of both (4 bytes). Zeros at the end.
  */
-final class RaftLogFiles {
+public final class RaftLogFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogFiles.class);
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
@@ -43,7 +43,7 @@ final class RaftLogFiles {
     record Frame(int from, int length) {}
 
     /** Index of the first entry that the log's files hold; -1 when there is none. */
-    static long firstIndex(Path log) throws IOException {
+    public static long firstIndex(Path log) throws IOException {
         long first = -1;
         try (var files = Files.newDirectoryStream(log, "log_*")) {
             for (Path file : files) {
@@ -57,7 +57,7 @@ final class RaftLogFiles {
     }
 
     /** Whether any file holds, or once held, an entry; one that was only reserved ahead does not. */
-    static boolean holdEntries(Path log) throws IOException {
+    public static boolean holdEntries(Path log) throws IOException {
         if (!Files.isDirectory(log)) return false;
         try (var files = Files.newDirectoryStream(log, "log_*")) {
             for (Path file : files) {
@@ -86,7 +86,7 @@ final class RaftLogFiles {
     }
 
     /** @throws IOException naming the file, when confirmed entries in it would be passed over */
-    static void heal(Path log) throws IOException {
+    public static void heal(Path log) throws IOException {
         if (!Files.isDirectory(log)) return;
         try (var files = Files.newDirectoryStream(log, "log_*")) {
             for (Path file : files) {

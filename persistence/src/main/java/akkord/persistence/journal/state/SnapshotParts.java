@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -9,7 +9,7 @@ import java.util.List;
  * A snapshot that is larger than the journal takes at a time is kept in parts, each as a snapshot of an id of its own with the
  * same number; under the actor's own id there is only how many they are.
  */
-final class SnapshotParts {
+public final class SnapshotParts {
 
     /** No snapshot of Akka's begins so: the first four bytes would be the length of a header. */
     private static final long MAGIC = 0x414B4A53_50415254L;
@@ -19,11 +19,11 @@ final class SnapshotParts {
     private SnapshotParts() {}
 
     /** Actors are named by users after what their ids begin with: no group's name makes it this. */
-    static String id(String persistenceId, int part) {
+    public static String id(String persistenceId, int part) {
         return "snapshot-part-" + part + "|" + persistenceId;
     }
 
-    static List<byte[]> cut(byte[] snapshot, int partBytes) {
+    public static List<byte[]> cut(byte[] snapshot, int partBytes) {
         List<byte[]> parts = new ArrayList<>();
         for (int from = 0; from < snapshot.length; from += partBytes)
             parts.add(Arrays.copyOfRange(snapshot, from, Math.min(snapshot.length, from + partBytes)));
@@ -31,18 +31,18 @@ final class SnapshotParts {
     }
 
     /** What is stored under the actor's own id. */
-    static byte[] head(int parts) {
+    public static byte[] head(int parts) {
         return ByteBuffer.allocate(HEAD_BYTES).putLong(MAGIC).putLong(parts).array();
     }
 
     /** Of what is stored under the actor's own id; 0: it is the snapshot itself. */
-    static int count(byte[] stored) {
+    public static int count(byte[] stored) {
         if (stored.length != HEAD_BYTES) return 0;
         ByteBuffer head = ByteBuffer.wrap(stored);
         return head.getLong() == MAGIC ? Math.toIntExact(head.getLong()) : 0;
     }
 
-    static byte[] join(List<byte[]> parts) {
+    public static byte[] join(List<byte[]> parts) {
         ByteBuffer whole =
                 ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
         parts.forEach(whole::put);

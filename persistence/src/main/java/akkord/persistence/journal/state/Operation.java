@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** One change of the journal's state. Several share one Raft entry; see {@link Entry}. */
-sealed interface Operation {
+public sealed interface Operation {
 
     /** The kind of {@link Forget}, which voters before it do not know. */
     byte FORGET = 5;
@@ -90,7 +90,7 @@ sealed interface Operation {
 
     /**
      * Nothing is left of an id but its highest sequence number: it need not be remembered for that id alone. Without effect if
-     * there is anything else by then. See {@link EmptyIdSweep} and {@link ReplicatedJournal#useNewerFormsWhen}.
+     * there is anything else by then. See {@code EmptyIdSweep} and {@code ReplicatedJournal.useNewerFormsWhen}.
      */
     record Forget(String persistenceId, long highestSequenceNr) implements Operation {
         @Override

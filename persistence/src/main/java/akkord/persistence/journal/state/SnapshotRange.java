@@ -1,7 +1,7 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 /** Which snapshots of an id are meant; all bounds inclusive. */
-record SnapshotRange(long minSequenceNr, long maxSequenceNr, long minTimestampMillis, long maxTimestampMillis) {
+public record SnapshotRange(long minSequenceNr, long maxSequenceNr, long minTimestampMillis, long maxTimestampMillis) {
 
     boolean holds(long sequenceNr, long timestampMillis) {
         return sequenceNr >= minSequenceNr

@@ -1,4 +1,4 @@
-package akkord.persistence.journal;
+package akkord.persistence.journal.state;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,12 +16,12 @@ import java.util.TreeMap;
  * them has reached. An id that is not known goes on from there: so one that comes back never uses a sequence number again, and a
  * writer from before is refused, since the number that it goes on from is smaller.
  */
-final class JournalState {
+public final class JournalState {
 
     private final Map<String, History> histories = new HashMap<>();
     private long forgottenTo;
 
-    synchronized Outcome apply(Operation operation) {
+    public synchronized Outcome apply(Operation operation) {
         if (operation instanceof Operation.Write write) return write(write);
         if (operation instanceof Operation.SaveSnapshot save) {
             histories
@@ -67,17 +67,17 @@ final class JournalState {
     }
 
     /** Then only who knows {@link Operation.Forget} can read the log, or this state. */
-    synchronized boolean hasForgotten() {
+    public synchronized boolean hasForgotten() {
         return forgottenTo > 0;
     }
 
-    synchronized long highestSequenceNr(String persistenceId) {
+    public synchronized long highestSequenceNr(String persistenceId) {
         History history = histories.get(persistenceId);
         return history == null ? forgottenTo : history.highest();
     }
 
     /** Whether the events of an id take more than so many bytes, and more than its newest snapshot. */
-    synchronized boolean eventsOutweighSnapshot(String persistenceId, long bytesMin) {
+    public synchronized boolean eventsOutweighSnapshot(String persistenceId, long bytesMin) {
         History history = histories.get(persistenceId);
         return history != null
                 && history.eventBytes() > bytesMin
@@ -95,23 +95,23 @@ final class JournalState {
     }
 
     /** See {@link History#lacks}. */
-    synchronized boolean lacks(String persistenceId, long from) {
+    public synchronized boolean lacks(String persistenceId, long from) {
         History history = histories.get(persistenceId);
         return history != null && history.lacks(from);
     }
 
-    synchronized List<History.StoredEvent> events(String persistenceId, long from, long to, int countMax) {
+    public synchronized List<History.StoredEvent> events(String persistenceId, long from, long to, int countMax) {
         History history = histories.get(persistenceId);
         return history == null ? List.of() : history.events(from, to, countMax);
     }
 
-    synchronized Optional<History.StoredSnapshot> newestSnapshot(String persistenceId, SnapshotRange range) {
+    public synchronized Optional<History.StoredSnapshot> newestSnapshot(String persistenceId, SnapshotRange range) {
         History history = histories.get(persistenceId);
         return history == null ? Optional.empty() : Optional.ofNullable(history.newestSnapshot(range));
     }
 
     /** The highest sequence numbers of the ids of which nothing else is left. */
-    synchronized Map<String, Long> empty() {
+    public synchronized Map<String, Long> empty() {
         Map<String, Long> found = new HashMap<>();
         histories.forEach((id, history) -> {
             if (history.isEmpty()) found.put(id, history.highest());
@@ -120,7 +120,7 @@ final class JournalState {
     }
 
     /** The ids of which there is more. */
-    synchronized Set<String> kept() {
+    public synchronized Set<String> kept() {
         Set<String> found = new HashSet<>();
         histories.forEach((id, history) -> {
             if (!history.isEmpty()) found.add(id);
@@ -129,20 +129,20 @@ final class JournalState {
     }
 
     /** The history is encoded under this lock, for the applier may change it at any time. */
-    synchronized byte[] encoded(String persistenceId) {
+    public synchronized byte[] encoded(String persistenceId) {
         History history = histories.get(persistenceId);
         return StateFile.encodeOne(
                 new StateFile.Contents(forgottenTo, history == null ? Map.of() : Map.of(persistenceId, history)));
     }
 
-    synchronized void replaceWith(StateFile.Contents loaded) {
+    public synchronized void replaceWith(StateFile.Contents loaded) {
         histories.clear();
         histories.putAll(loaded.histories());
         forgottenTo = loaded.forgottenTo();
     }
 
     /** Sorted by id, so that equal states give equal files. For the applier only: it shares the histories. */
-    synchronized StateFile.Contents contents() {
+    public synchronized StateFile.Contents contents() {
         return new StateFile.Contents(forgottenTo, new TreeMap<>(histories));
     }
 }
