@@ -2,9 +2,12 @@ package akkord.actors.partition;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
+import akkord.actors.partition.append.PendingAppend;
+import akkord.actors.partition.append.PreparationQueue;
 import akkord.actors.partition.core.Admission;
 import akkord.actors.partition.core.BatchAdmission;
 import akkord.actors.partition.core.Preparation;
+import akkord.actors.partition.storage.ReplicaLog;
 import akkord.persistence.log.producers.ProducerOrder;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;

@@ -1,8 +1,11 @@
 package akkord.actors.partition;
 
+import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.BatchAdmission;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.WrittenAppend;
+import akkord.actors.partition.storage.ReplicaLog;
+import akkord.actors.partition.storage.StorageRefusals;
 import akkord.persistence.log.producers.ProducerVerdict;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.domain.ErrorCode;

@@ -1,5 +1,7 @@
 package akkord.actors.partition;
 
+import akkord.actors.partition.replication.LeaderBatches;
+import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.partition.PartitionCommand.Append;
 import akkord.protocol.partition.PartitionCommand.AwaitCommitted;
 import akkord.protocol.partition.PartitionCommand.AwaitLogEnd;

@@ -3,6 +3,8 @@ package akkord.actors.partition;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.storage.ReplicaLog;
+import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;

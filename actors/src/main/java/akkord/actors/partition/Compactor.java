@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.actors.partition.storage.LogTurn;
 import akkord.persistence.log.CompactionBudget;
 import akkord.persistence.log.CompactionResult;
 import akkord.persistence.log.LogCompaction;

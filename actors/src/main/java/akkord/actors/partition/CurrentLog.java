@@ -1,6 +1,8 @@
 package akkord.actors.partition;
 
 import akkord.actors.partition.core.ReplicaState;
+import akkord.actors.partition.storage.ReplicaLog;
+import akkord.actors.partition.storage.ReplicaLogs;
 import akkord.protocol.domain.TopicPartition;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;

@@ -1,6 +1,8 @@
 package akkord.actors.partition;
 
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.replication.LeaderBatches;
+import akkord.actors.partition.storage.ReplicaLog;
 import akkord.persistence.folders.FolderCheck;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;

@@ -1,6 +1,7 @@
 package akkord.actors.partition;
 
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.storage.ReplicaLog;
 import akkord.persistence.folders.PlacedLog.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package akkord.actors.partition;
 
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.storage.ReplicaLog;
+import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;

@@ -1,6 +1,7 @@
 package akkord.actors.partition;
 
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.storage.ReplicaLog;
 import java.time.Duration;
 
 /**

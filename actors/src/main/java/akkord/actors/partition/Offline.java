@@ -1,6 +1,7 @@
 package akkord.actors.partition;
 
 import akka.actor.typed.Behavior;
+import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.DamagedLogException;

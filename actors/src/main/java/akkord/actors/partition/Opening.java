@@ -3,6 +3,7 @@ package akkord.actors.partition;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicSettings;

@@ -1,6 +1,9 @@
 package akkord.actors.partition;
 
+import akkord.actors.partition.append.JoiningProducers;
+import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.Preparation;
+import akkord.actors.partition.storage.LogTurn;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.PartitionImage;

@@ -1,5 +1,8 @@
 package akkord.actors.partition;
 
+import akkord.actors.partition.replication.LostRecords;
+import akkord.actors.partition.replication.Replication;
+import akkord.actors.partition.storage.ReplicaLogs;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.time.SteadyTime;

@@ -1,9 +1,12 @@
 package akkord.actors.partition;
 
 import akka.actor.typed.ActorRef;
-import akkord.actors.partition.JoiningProducers.Question;
+import akkord.actors.partition.append.JoiningProducers;
+import akkord.actors.partition.append.JoiningProducers.Question;
+import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.WrittenAppend;
+import akkord.actors.partition.storage.ReplicaLog;
 import akkord.persistence.log.producers.ProducerEntry;
 import akkord.persistence.log.producers.ProducerVerdict;
 import akkord.protocol.batch.RecordBatch;

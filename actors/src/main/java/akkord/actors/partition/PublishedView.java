@@ -3,6 +3,7 @@ package akkord.actors.partition;
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaState;
+import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.PartitionView;

@@ -11,6 +11,8 @@ import akkord.actors.partition.core.ReplicaEffect.RestartAt;
 import akkord.actors.partition.core.ReplicaEffect.StopFollowing;
 import akkord.actors.partition.core.ReplicaEffect.TruncateTo;
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.replication.LostRecords;
+import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.controller.ControllerCommand.IsrChange;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.controller.ControllerCommand.ReplicaReport;

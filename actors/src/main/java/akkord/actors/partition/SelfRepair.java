@@ -5,6 +5,8 @@ import akka.actor.typed.Behavior;
 import akkord.actors.partition.core.DamagedReplica;
 import akkord.actors.partition.core.ReplicaEffect.ReportDamage;
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.storage.ReplicaLogs;
+import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.controller.ControllerCommand.ReplicaReport;
 import akkord.protocol.metadata.PartitionImage;

@@ -2,6 +2,9 @@ package akkord.actors.partition;
 
 import akka.actor.typed.Behavior;
 import akkord.actors.partition.core.ReplicaEvent;
+import akkord.actors.partition.storage.LogTurn;
+import akkord.actors.partition.storage.ReplicaLog;
+import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;

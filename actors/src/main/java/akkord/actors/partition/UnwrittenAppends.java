@@ -1,5 +1,9 @@
 package akkord.actors.partition;
 
+import akkord.actors.partition.append.AppendQueue;
+import akkord.actors.partition.append.JoiningProducers;
+import akkord.actors.partition.append.PendingAppend;
+import akkord.actors.partition.append.PreparationQueue;
 import akkord.protocol.domain.Refusal;
 
 /**

@@ -21,6 +21,9 @@
  * copied anew. What is left in the
  * mailbox of an actor that died is answered by {@code StrayCommands}.
  *
+ * <p>What knows neither {@code Replica} nor the actor's own messages lies in packages below this one: {@code storage}, {@code append},
+ * {@code fetch} and {@code replication}. Whatever steps the core is here, so that no other package can.
+ *
  * <p>Everything runs on {@link akkord.actors.partition.Partition#DISPATCHER}, because files block. It knows the log and the
  * protocol; it does not know doors, the controller, or where it was started.
  */

@@ -3,6 +3,7 @@ package akkord.actors.partition;
 import static akkord.actors.partition.PartitionFixture.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.actors.partition.replication.Assignment;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicSettings;

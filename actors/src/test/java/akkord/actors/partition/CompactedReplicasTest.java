@@ -3,6 +3,7 @@ package akkord.actors.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.actors.partition.core.TestBatch;
+import akkord.actors.partition.replication.LeaderBatches;
 import akkord.persistence.log.CompactionBudget;
 import akkord.persistence.log.LogBounds;
 import akkord.persistence.log.LogCompaction;

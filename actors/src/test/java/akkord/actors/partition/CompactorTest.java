@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
+import akkord.actors.partition.storage.LogTurn;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;

@@ -1,5 +1,7 @@
 package akkord.actors.partition;
 
+import akkord.actors.partition.storage.ReplicaLog;
+import akkord.actors.partition.storage.ReplicaLogs;
 import akkord.persistence.log.DamageListener;
 import akkord.persistence.log.LogCompaction;
 import akkord.persistence.log.ScrubSettings;

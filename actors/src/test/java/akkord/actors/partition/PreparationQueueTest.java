@@ -2,6 +2,8 @@ package akkord.actors.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.actors.partition.append.PendingAppend;
+import akkord.actors.partition.append.PreparationQueue;
 import akkord.actors.partition.core.BatchAdmission;
 import akkord.persistence.log.producers.ProducerOrder;
 import akkord.protocol.config.BrokerSettings;

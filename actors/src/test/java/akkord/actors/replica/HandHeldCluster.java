@@ -2,7 +2,7 @@ package akkord.actors.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.actors.partition.ControllerChannel;
+import akkord.actors.partition.replication.ControllerChannel;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;

@@ -1,6 +1,6 @@
 package akkord.sharding.node;
 
-import akkord.actors.partition.LostRecords;
+import akkord.actors.partition.replication.LostRecords;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.Incarnation;

@@ -2,8 +2,8 @@ package akkord.sharding.node;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akkord.actors.partition.BatchedChannel;
-import akkord.actors.partition.Replication;
+import akkord.actors.partition.replication.BatchedChannel;
+import akkord.actors.partition.replication.Replication;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.controller.ControllerCommand;

@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.fetch;
 
 import akkord.actors.partition.core.ReplicaState;
 import akkord.protocol.partition.PartitionCommand.AwaitCommitted;
@@ -11,7 +11,7 @@ import akkord.protocol.partition.PendingFetch;
  * for the last stable offset if they read only what is committed, those of followers for the log to grow or to lose its
  * oldest records.
  */
-final class WaitingReaders {
+public final class WaitingReaders {
 
     private final FetchWaiters consumers;
     private final FetchWaiters committed;
@@ -21,19 +21,19 @@ final class WaitingReaders {
     private long lastStableOffset;
 
     /** @param waitersMax so many of each kind may wait */
-    WaitingReaders(int waitersMax) {
+    public WaitingReaders(int waitersMax) {
         this.consumers = new FetchWaiters(waitersMax);
         this.committed = new FetchWaiters(waitersMax);
         this.followers = new FetchWaiters(waitersMax);
     }
 
     /** What a fetch has missed since it looked counts for it at once; then it waits for more. */
-    void await(AwaitRecords await, ReplicaState state) {
+    public void await(AwaitRecords await, ReplicaState state) {
         boolean sameEpoch = state.leads() && state.leaderEpoch() == await.leaderEpoch();
         await(consumers, await.fetch(), sameEpoch, await.seenHighWatermark(), state.highWatermark());
     }
 
-    void awaitCommitted(AwaitCommitted await, ReplicaState state) {
+    public void awaitCommitted(AwaitCommitted await, ReplicaState state) {
         boolean sameEpoch = state.leads() && state.leaderEpoch() == await.leaderEpoch();
         await(committed, await.fetch(), sameEpoch, await.seenLastStableOffset(), lastStableOffset);
     }
@@ -45,7 +45,7 @@ final class WaitingReaders {
     }
 
     /** As {@link #await}, for a follower: it reads up to the end of the log. */
-    void awaitLogEnd(AwaitLogEnd await, ReplicaState state) {
+    public void awaitLogEnd(AwaitLogEnd await, ReplicaState state) {
         boolean news = !state.leads()
                 || state.leaderEpoch() != await.leaderEpoch()
                 || await.seenLogEnd() < state.logEndOffset();
@@ -54,32 +54,32 @@ final class WaitingReaders {
     }
 
     /** The log was opened, or cut: what was written before is not counted. */
-    void logEndsAt(long logEndOffset) {
+    public void logEndsAt(long logEndOffset) {
         readable.reset(logEndOffset);
     }
 
-    void wrote(long logEndOffset, long bytes) {
+    public void wrote(long logEndOffset, long bytes) {
         readable.wrote(logEndOffset, bytes);
     }
 
-    void highWatermarkMoved(long from, long to) {
+    public void highWatermarkMoved(long from, long to) {
         consumers.offer(readable.between(from, to));
     }
 
     /** Every transaction below {@code offset} has ended by now. */
-    void stableBelow(long offset) {
+    public void stableBelow(long offset) {
         long before = lastStableOffset;
         lastStableOffset = offset;
         if (offset > before && committed.size() > 0) committed.offer(readable.between(before, offset));
     }
 
     /** The log begins or ends elsewhere than before. */
-    void logMoved() {
+    public void logMoved() {
         followers.completeAll();
     }
 
     /** Another node may have the records now. */
-    void leadershipChanged() {
+    public void leadershipChanged() {
         consumers.completeAll();
         committed.completeAll();
         followers.completeAll();

@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.replication;
 
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicId;
@@ -7,7 +7,7 @@ import akkord.protocol.partition.PartitionCommand.Assign;
 import org.jspecify.annotations.Nullable;
 
 /** What the controller has decided of a replica, as far as it is known: from the metadata, or sooner from an answer. */
-final class Assignment {
+public final class Assignment {
 
     private @Nullable Assign latest;
 
@@ -16,21 +16,21 @@ final class Assignment {
 
     /** Null before the first. */
     @Nullable
-    Assign latest() {
+    public Assign latest() {
         return latest;
     }
 
     /** {@link TopicId#ZERO} before the first. */
-    TopicId topicId() {
+    public TopicId topicId() {
         return latest == null ? TopicId.ZERO : latest.topicId();
     }
 
-    void take(Assign assign) {
+    public void take(Assign assign) {
         latest = assign;
     }
 
     /** Not an older decision, and not about another topic that once had this name. */
-    boolean isNews(Assign assign) {
+    public boolean isNews(Assign assign) {
         Assign known = latest;
         return known == null
                 || (assign.topicId().equals(known.topicId())
@@ -40,7 +40,7 @@ final class Assignment {
 
     /** The controller has answered with {@code image}; the settings are as the metadata say. Null when it is no news. */
     @Nullable
-    Assign answered(PartitionImage image) {
+    public Assign answered(PartitionImage image) {
         Assign known = latest;
         if (known == null) return null;
         Assign decided = new Assign(known.partition(), known.topicId(), image, known.config());
@@ -50,7 +50,7 @@ final class Assignment {
     }
 
     /** Whether the metadata have come, with {@code assign}, as far as what was known before them. */
-    boolean isCaughtUpBy(Assign assign) {
+    public boolean isCaughtUpBy(Assign assign) {
         boolean caughtUp = aheadOfMetadata >= 0 && assign.image().partitionEpoch() >= aheadOfMetadata;
         if (caughtUp) aheadOfMetadata = -1;
         return caughtUp;
@@ -62,7 +62,7 @@ final class Assignment {
      *
      * @param before what it was until now
      */
-    int minInSync(TopicSettings settings, int before) {
+    public int minInSync(TopicSettings settings, int before) {
         int asked = settings.minInsyncReplicas();
         return aheadOfMetadata < 0 ? asked : Math.max(asked, before);
     }

@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.replication;
 
 import akka.actor.typed.ActorRef;
 import akkord.protocol.controller.ControllerAccess;

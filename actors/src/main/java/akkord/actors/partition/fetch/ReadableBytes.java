@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.fetch;
 
 /**
  * How many bytes lie between two high watermarks, remembered for the last few writes, so that a waiting fetch

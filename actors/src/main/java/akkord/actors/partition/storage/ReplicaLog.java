@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.storage;
 
 import akkord.persistence.folders.PlacedLog;
 import akkord.persistence.log.producers.ProducerTable;

@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.replication;
 
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.BatchFault;
@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What a leader sends: to be stored as it is, if it is whole and fits what the follower has. */
-final class LeaderBatches {
+public final class LeaderBatches {
 
     private LeaderBatches() {}
 
@@ -19,7 +19,7 @@ final class LeaderBatches {
      * leader's. Compaction may have left nothing of some offsets in between, but only where all is committed. A leader knows
      * that of its own epoch; of what its predecessors wrote it may not have heard yet, and perhaps waits for this follower.
      */
-    static @Nullable String fault(
+    public static @Nullable String fault(
             ByteBuffer bytes, long logEndOffset, int lastEpoch, int leaderEpoch, long highWatermark) {
         long offset = logEndOffset;
         int epoch = lastEpoch;
@@ -43,7 +43,7 @@ final class LeaderBatches {
     }
 
     /** Whether the first batch, which must be whole, begins before {@code offset} and holds it. */
-    static boolean isInsideFirst(ByteBuffer bytes, long offset) {
+    public static boolean isInsideFirst(ByteBuffer bytes, long offset) {
         int at = bytes.position();
         return BatchCheck.fault(bytes, at, bytes.limit()) == null
                 && RecordBatch.baseOffset(bytes, at) < offset
@@ -51,7 +51,7 @@ final class LeaderBatches {
     }
 
     /** Cut where the leader epoch changes, because a log is told the epoch of what it appends. */
-    static List<ByteBuffer> byEpoch(ByteBuffer bytes) {
+    public static List<ByteBuffer> byEpoch(ByteBuffer bytes) {
         List<ByteBuffer> runs = new ArrayList<>(1);
         int from = bytes.position();
         for (int at = from; at < bytes.limit(); ) {
@@ -66,7 +66,7 @@ final class LeaderBatches {
         return runs;
     }
 
-    static int epoch(ByteBuffer bytes, int at) {
+    public static int epoch(ByteBuffer bytes, int at) {
         return RecordBatch.partitionLeaderEpoch(bytes, at);
     }
 }

@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.storage;
 
 import akkord.persistence.log.LogCompaction.Step;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A step of work in the background that changes a log, and so has to be done by the log's actor. Either the actor does it, or
  * whoever waits is told that nobody will: never both.
  */
-final class LogTurn<T> {
+public final class LogTurn<T> {
 
     private static final int PATIENCE_SECONDS = 30;
 
@@ -20,12 +20,12 @@ final class LogTurn<T> {
     private final AtomicBoolean decided = new AtomicBoolean();
     private final CompletableFuture<T> done = new CompletableFuture<>();
 
-    LogTurn(Step<T> step) {
+    public LogTurn(Step<T> step) {
         this.step = step;
     }
 
     /** By the actor, while the log is open. */
-    void take(long lastStableOffset) {
+    public void take(long lastStableOffset) {
         if (!decided.compareAndSet(false, true)) return;
         try {
             done.complete(step.run(lastStableOffset));
@@ -39,12 +39,12 @@ final class LogTurn<T> {
     }
 
     /** By the actor, when the log is not open. */
-    void refuse() {
+    public void refuse() {
         if (decided.compareAndSet(false, true)) done.completeExceptionally(new IOException("the log is not open"));
     }
 
     /** In the background. Who has waited for long gives up, unless the step has begun by then: its outcome must be known. */
-    T await() throws IOException {
+    public T await() throws IOException {
         while (true) {
             try {
                 return done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);

@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.replication;
 
 import akkord.protocol.controller.ControllerCommand.IsrChange;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;

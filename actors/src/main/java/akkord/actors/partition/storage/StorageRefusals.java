@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.storage;
 
 import akkord.persistence.folders.FolderCheck;
 import akkord.persistence.folders.FolderFailedException;
@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** What a failing disk means to those who wait, in sentences. */
-final class StorageRefusals {
+public final class StorageRefusals {
 
     private StorageRefusals() {}
 
-    static Refusal cannotWrite(TopicPartition partition, Path folder, IOException cause) {
+    public static Refusal cannotWrite(TopicPartition partition, Path folder, IOException cause) {
         return storage(
                 FolderCheck.isFull(cause)
                         ? "no space left on " + folder + ": " + partition
@@ -22,36 +22,36 @@ final class StorageRefusals {
                         : partition + " cannot be written in " + folder + ": " + cause);
     }
 
-    static Refusal cannotOpen(TopicPartition partition, IOException cause) {
+    public static Refusal cannotOpen(TopicPartition partition, IOException cause) {
         return storage(partition + " is offline, its log cannot be opened: " + cause.getMessage());
     }
 
     /** After a failed flush nobody knows what is on the disk: the kernel may have dropped the pages. */
-    static Refusal cannotFlush(TopicPartition partition, Path folder, Throwable cause) {
+    public static Refusal cannotFlush(TopicPartition partition, Path folder, Throwable cause) {
         if (cause instanceof FolderFailedException) return storage(partition + " is offline: " + cause.getMessage());
         return storage(partition + " is offline, " + folder + " could not be flushed to the disk: " + cause
                 + "; restart the node when the disk is well");
     }
 
-    static Refusal damaged(TopicPartition partition, DamagedLogException cause) {
+    public static Refusal damaged(TopicPartition partition, DamagedLogException cause) {
         return damaged(partition, String.valueOf(cause.getMessage()));
     }
 
-    static Refusal damaged(TopicPartition partition, String what) {
+    public static Refusal damaged(TopicPartition partition, String what) {
         return storage(partition + " is offline: " + what);
     }
 
-    static Refusal copiedAnew(TopicPartition partition) {
+    public static Refusal copiedAnew(TopicPartition partition) {
         return storage(partition + " was damaged on this node and is copied anew; refresh the metadata");
     }
 
-    static Refusal failed(TopicPartition partition, Throwable cause) {
+    public static Refusal failed(TopicPartition partition, Throwable cause) {
         return new Refusal(
                 ErrorCode.UNKNOWN_SERVER_ERROR,
                 partition + " is offline after an unexpected failure and will be opened again: " + cause);
     }
 
-    static Refusal closed(TopicPartition partition) {
+    public static Refusal closed(TopicPartition partition) {
         return new Refusal(
                 ErrorCode.NOT_LEADER_OR_FOLLOWER, partition + " was closed on this node; refresh the metadata");
     }

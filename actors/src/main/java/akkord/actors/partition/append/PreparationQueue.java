@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.append;
 
 import akkord.actors.partition.core.Preparation;
 import akkord.protocol.domain.Refusal;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the partition's thread, and all leave in the order they came in. Empty on a topic whose batches are kept as they
  * are. Only touched by the actor, but for the work itself.
  */
-final class PreparationQueue {
+public final class PreparationQueue {
 
     /** An append that waits. @param preparation null if it only waits for those before it */
     private record Place(PendingAppend append, @Nullable Preparation preparation) {}
@@ -24,24 +24,24 @@ final class PreparationQueue {
     private @Nullable PendingAppend underWay;
 
     /** @param placesMax so many may wait */
-    PreparationQueue(int placesMax) {
+    public PreparationQueue(int placesMax) {
         this.placesMax = placesMax;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return underWay == null && waiting.isEmpty();
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return waiting.size() >= placesMax;
     }
 
-    void add(PendingAppend append, @Nullable Preparation preparation) {
+    public void add(PendingAppend append, @Nullable Preparation preparation) {
         waiting.add(new Place(append, preparation));
     }
 
     /** Whether this is the one that was being prepared, and is still wanted. It is not any more from here on. */
-    boolean isBack(PendingAppend append) {
+    public boolean isBack(PendingAppend append) {
         if (underWay != append) return false;
         underWay = null;
         return true;
@@ -49,7 +49,7 @@ final class PreparationQueue {
 
     /** The next one, if it waits for nothing any more. */
     @Nullable
-    PendingAppend takeReady() {
+    public PendingAppend takeReady() {
         Place next = waiting.peek();
         if (underWay != null || next == null || next.preparation() != null) return null;
         return waiting.remove().append();
@@ -60,7 +60,7 @@ final class PreparationQueue {
      *
      * @param workers where that is done @param done told of it there
      */
-    void prepareNext(Executor workers, long nowMillis, BiConsumer<PendingAppend, Preparation.Outcome> done) {
+    public void prepareNext(Executor workers, long nowMillis, BiConsumer<PendingAppend, Preparation.Outcome> done) {
         Place next = waiting.peek();
         if (underWay != null || next == null || next.preparation() == null) return;
         waiting.remove();
@@ -77,7 +77,7 @@ final class PreparationQueue {
     }
 
     /** The one that is being prepared gives its bytes back by itself. */
-    void refuseAll(Refusal why) {
+    public void refuseAll(Refusal why) {
         if (underWay != null) underWay.refuse(why);
         underWay = null;
         for (Place place : waiting) {

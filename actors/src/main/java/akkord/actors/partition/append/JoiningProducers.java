@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.append;
 
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.transaction.TransactionMarker;
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Appends that would begin a transaction here. Each waits for the word of its producer's coordinator, and what the same producer
  * sends meanwhile waits behind it; nobody else does. Only touched by the actor.
  */
-final class JoiningProducers {
+public final class JoiningProducers {
 
     private record Producer(long id, short epoch) {}
 
     /** What one coordinator is asked, once for all that wait for it. */
-    static final class Question {
+    public static final class Question {
 
         private final Producer producer;
         private final TransactionalProducer transactional;
@@ -30,15 +30,15 @@ final class JoiningProducers {
             this.transactional = transactional;
         }
 
-        long producerId() {
+        public long producerId() {
             return producer.id();
         }
 
-        short epoch() {
+        public short epoch() {
             return producer.epoch();
         }
 
-        TransactionalProducer transactional() {
+        public TransactionalProducer transactional() {
             return transactional;
         }
     }
@@ -48,22 +48,22 @@ final class JoiningProducers {
     private int waiting;
 
     /** @param waitingMax so many appends may wait */
-    JoiningProducers(int waitingMax) {
+    public JoiningProducers(int waitingMax) {
         this.waitingMax = waitingMax;
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return waiting >= waitingMax;
     }
 
     /** Whether there is something that {@code append} must not overtake. */
-    boolean isBehind(PendingAppend append) {
+    public boolean isBehind(PendingAppend append) {
         return !asked.isEmpty() && asked.containsKey(producer(append));
     }
 
     /** Returns what is to be asked now; null: it has been. */
     @Nullable
-    Question add(PendingAppend append, TransactionalProducer transactional) {
+    public Question add(PendingAppend append, TransactionalProducer transactional) {
         Producer producer = producer(append);
         Question question = asked.get(producer);
         boolean isNew = question == null;
@@ -79,7 +79,7 @@ final class JoiningProducers {
     }
 
     /** Takes out all that have waited for this answer; none if it is not awaited any more. */
-    List<PendingAppend> answered(Question question) {
+    public List<PendingAppend> answered(Question question) {
         if (!asked.remove(question.producer, question)) return List.of();
         waiting -= question.waiting.size();
         return question.waiting;
@@ -89,7 +89,7 @@ final class JoiningProducers {
      * A marker was written: takes out what belonged to the transaction that it ends. What joins by being written is of the next
      * one if it has the marker's epoch, and may come before the marker does; else a producer hears of the end first.
      */
-    List<PendingAppend> ended(TransactionMarker marker) {
+    public List<PendingAppend> ended(TransactionMarker marker) {
         if (asked.isEmpty()) return List.of();
         List<PendingAppend> late = new ArrayList<>();
         for (Iterator<Question> all = asked.values().iterator(); all.hasNext(); ) {
@@ -103,7 +103,7 @@ final class JoiningProducers {
         return late;
     }
 
-    void refuseAll(Refusal why) {
+    public void refuseAll(Refusal why) {
         List<Question> all = List.copyOf(asked.values());
         asked.clear();
         waiting = 0;

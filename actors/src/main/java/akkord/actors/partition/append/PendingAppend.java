@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.append;
 
 import akkord.actors.partition.core.Preparation;
 import akkord.actors.partition.core.TransactionRefusals;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * memory given back once: both are remembered here, so that whoever cleans up need not know how far it came. Each
  * refusal is noted, so that nothing of the same producer is written behind what it has to send again.
  */
-final class PendingAppend implements Reply<AppendResult> {
+public final class PendingAppend implements Reply<AppendResult> {
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingAppend.class);
 
@@ -46,12 +46,12 @@ final class PendingAppend implements Reply<AppendResult> {
     private TopicTraffic traffic = TopicTraffic.UNREPORTED;
 
     /** One that comes where nothing is written. */
-    PendingAppend(Append append) {
+    public PendingAppend(Append append) {
         this(append, null);
     }
 
     /** Reads who has sent it at once: its memory may be gone when it is refused. What has no header is refused, too. */
-    PendingAppend(Append append, @Nullable ProducerOrder order) {
+    public PendingAppend(Append append, @Nullable ProducerOrder order) {
         this.append = append;
         this.order = order;
         this.bytes = append.batches().buffer();
@@ -62,38 +62,38 @@ final class PendingAppend implements Reply<AppendResult> {
         this.inTransaction = hasHeader && RecordBatch.isTransactional(bytes, bytes.position());
     }
 
-    ByteBuffer bytes() {
+    public ByteBuffer bytes() {
         return bytes;
     }
 
-    long producerId() {
+    public long producerId() {
         return producerId;
     }
 
     /** Counts it now, and again if it is refused. */
-    PendingAppend countedIn(TopicTraffic ofTopic) {
+    public PendingAppend countedIn(TopicTraffic ofTopic) {
         traffic = ofTopic;
         traffic.add(TopicTraffic.Count.PRODUCES, 1);
         return this;
     }
 
-    short producerEpoch() {
+    public short producerEpoch() {
         return producerEpoch;
     }
 
     /** Who writes in a transaction; null of what is written outside of any. */
     @Nullable
-    TransactionalProducer transactional() {
+    public TransactionalProducer transactional() {
         return append.transaction();
     }
 
     /** Whether its records are to be part of a transaction. */
-    boolean isInTransaction() {
+    public boolean isInTransaction() {
         return inTransaction;
     }
 
     /** Its coordinator says that it may begin this one here. */
-    void joined(int number) {
+    public void joined(int number) {
         transaction = number;
     }
 
@@ -111,21 +111,21 @@ final class PendingAppend implements Reply<AppendResult> {
     }
 
     /** These instead of those that came, which were given back. */
-    void prepared(ByteBuffer batches) {
+    public void prepared(ByteBuffer batches) {
         bytes = batches;
     }
 
-    Acks acks() {
+    public Acks acks() {
         return append.acks();
     }
 
     /** Judged by what the log knows of its producer, and counted if it fits. */
-    ProducerVerdict judge(ProducerTable producers, int leaderEpoch, long nowMillis) {
+    public ProducerVerdict judge(ProducerTable producers, int leaderEpoch, long nowMillis) {
         if (order == null) throw new IllegalStateException("nothing is written here");
         return order.judge(producers, bytes, transaction, append.connection(), leaderEpoch, nowMillis);
     }
 
-    WrittenAppend writtenAt(long baseOffset, long endOffset, long logAppendTimeMillis) {
+    public WrittenAppend writtenAt(long baseOffset, long endOffset, long logAppendTimeMillis) {
         return new WrittenAppend(
                 baseOffset,
                 endOffset,
@@ -153,26 +153,26 @@ final class PendingAppend implements Reply<AppendResult> {
         }
     }
 
-    void refuse(Refusal why) {
+    public void refuse(Refusal why) {
         send(new NotAppended(why));
     }
 
     /** By what is known of its transaction. */
-    void refuseInTransaction(Refusal why) {
+    public void refuseInTransaction(Refusal why) {
         TransactionalProducer producer = append.transaction();
         refuse(producer == null ? why : TransactionRefusals.of(why, producer.joins()));
     }
 
-    void refuse(Refusal why, List<RecordFault> records) {
+    public void refuse(Refusal why, List<RecordFault> records) {
         send(new NotAppended(why, records));
     }
 
     /** Refused by accident, not by a rule. */
-    void fail(Throwable cause) {
+    public void fail(Throwable cause) {
         refuse(new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "the append failed: " + cause));
     }
 
-    void release() {
+    public void release() {
         if (released) return;
         released = true;
         try {

@@ -1,4 +1,4 @@
-package akkord.actors.partition;
+package akkord.actors.partition.fetch;
 
 import akkord.protocol.partition.PendingFetch;
 import java.util.ArrayList;
