@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -21,6 +22,23 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class LayeringTest {
 
     private static final String GENERATED = "akkord.protocol.grpc..";
+
+    private static final String[] PURE_CORES = {
+        "akkord.actors.partition.core..",
+        "akkord.actors.group.core..",
+        "akkord.actors.share.core..",
+        "akkord.actors.transaction.core..",
+        "akkord.actors.balance..",
+        "akkord.actors.controller",
+        "akkord.persistence.log.producers..",
+        "akkord.persistence.log.compaction..",
+        "akkord.persistence.log.scrub..",
+        "akkord.protocol.domain..",
+        "akkord.protocol.metadata.."
+    };
+
+    private static final Pattern CLOCKS = Pattern.compile(
+            "java\\.lang\\.System\\.(currentTimeMillis|nanoTime)|java\\.time\\.(Clock\\.|\\w+\\.now)|.*\\.SteadyTime\\.");
 
     private static final JavaClasses OURS = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -111,29 +129,54 @@ class LayeringTest {
                 .check(OURS);
     }
 
+    /** Each by itself, so that the rule fails for a package that is no longer there. */
     @Test
     void thePureCoresKnowNeitherAkkaNorFiles() {
+        for (String core : PURE_CORES)
+            noClasses()
+                    .that()
+                    .resideInAPackage(core)
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            "akka.actor..",
+                            "akka.cluster..",
+                            "akka.persistence..",
+                            "akka.stream..",
+                            "java.nio.file..",
+                            "java.nio.channels..")
+                    .check(OURS);
+    }
+
+    @Test
+    void thePureCoresReadNoClock() {
         noClasses()
                 .that()
-                .resideInAnyPackage(
-                        "akkord.actors.partition.core..",
-                        "akkord.actors.group.core..",
-                        "akkord.actors.share.core..",
-                        "akkord.actors.balance..",
-                        "akkord.actors.controller",
-                        "akkord.protocol.domain..",
-                        "akkord.protocol.metadata..")
+                .resideInAnyPackage(PURE_CORES)
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "akka.actor..",
-                        "akka.cluster..",
-                        "akka.persistence..",
-                        "akka.stream..",
-                        "java.nio.file..",
-                        "java.nio.channels..")
-                .allowEmptyShould(true)
+                .callMethodWhere(DescribedPredicate.describe("a clock is read", (JavaMethodCall call) -> CLOCKS.matcher(
+                                call.getTarget().getFullName())
+                        .lookingAt()))
                 .check(OURS);
+    }
+
+    /** Their classes are public for the package above them, and for no other. */
+    @Test
+    void thePartsOfLogJournalAndPartitionAreTheirOwn() {
+        onlyUsedInside("akkord.persistence.log", "batch", "checkpoint");
+        onlyUsedInside("akkord.persistence.journal", "state", "file", "rpc");
+        onlyUsedInside("akkord.actors.partition", "append", "fetch");
+    }
+
+    private static void onlyUsedInside(String owner, String... parts) {
+        for (String part : parts)
+            classes()
+                    .that()
+                    .resideInAPackage(owner + "." + part)
+                    .should()
+                    .onlyHaveDependentClassesThat()
+                    .resideInAPackage(owner + "..")
+                    .check(OURS);
     }
 
     /** {@link akkord.sharding.ask.WellKnown} says why. */
