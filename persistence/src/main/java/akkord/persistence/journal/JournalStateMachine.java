@@ -1,6 +1,12 @@
 package akkord.persistence.journal;
 
-import akkord.persistence.log.Force;
+import akkord.persistence.journal.file.SnapshotFiles;
+import akkord.persistence.journal.state.Entry;
+import akkord.persistence.journal.state.JournalState;
+import akkord.persistence.journal.state.Operation;
+import akkord.persistence.journal.state.Outcome;
+import akkord.persistence.journal.state.StateFile;
+import akkord.persistence.log.file.Force;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,7 +41,7 @@ final class JournalStateMachine extends BaseStateMachine {
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final JournalState state;
-    private final Serving.Around around;
+    private final OpenJournal.Listeners listeners;
     private final AppliedIndex applied;
     private final JournalSettings.Tuning tuning;
     private volatile @Nullable Runnable snapshotRequest;
@@ -46,11 +52,11 @@ final class JournalStateMachine extends BaseStateMachine {
     private long bytesSinceSnapshot;
 
     JournalStateMachine(
-            JournalState state, AppliedIndex applied, Serving.Around around, JournalSettings.Tuning tuning) {
+            JournalState state, AppliedIndex applied, OpenJournal.Listeners listeners, JournalSettings.Tuning tuning) {
         this.tuning = tuning;
         this.state = state;
         this.applied = applied;
-        this.around = around;
+        this.listeners = listeners;
     }
 
     @Override
@@ -81,7 +87,7 @@ final class JournalStateMachine extends BaseStateMachine {
 
     /**
      * A snapshot from the leader has come and is given its name next. Ratis 3.3.0 forces nothing of it, and counts on it at once;
-     * its name is forced in {@link AkkaServerRpc}.
+     * its name is forced in {@code AkkaServerRpc}.
      */
     @Override
     public void pause() {
@@ -199,8 +205,8 @@ final class JournalStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
-        around.leadership().gained(currentTerm());
-        around.leaderKnown().run();
+        listeners.leadership().gained(currentTerm());
+        listeners.leaderKnown().run();
     }
 
     private long currentTerm() {
@@ -213,19 +219,19 @@ final class JournalStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        around.logFailed().accept(cause);
+        listeners.logFailed().accept(cause);
     }
 
     /** Called when this node ceases to lead, though nobody else may lead yet. */
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        around.leadership().lost();
+        listeners.leadership().lost();
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         if (member.getPeerId().equals(leader)) return;
-        around.leadership().lost();
-        around.leaderKnown().run();
+        listeners.leadership().lost();
+        listeners.leaderKnown().run();
     }
 }

@@ -1,6 +1,9 @@
 package akkord.persistence.journal;
 
 import akkord.persistence.journal.peer.PeerCalls;
+import akkord.persistence.journal.rpc.CallKind;
+import akkord.persistence.journal.state.JournalState;
+import akkord.persistence.journal.state.Operation;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Brings a request to whoever leads, here or on another node, and again when the leader is lost, until a deadline.
- * A request may so be served twice: an {@link Entry} may, as {@link History} recognises a repeat.
+ * A request may so be served twice: an {@code Entry} may, as {@code History} recognises a repeat.
  */
 final class LeaderCalls {
 
@@ -43,9 +46,9 @@ final class LeaderCalls {
     }
 
     /** Completes once the entry is committed and applied by the leader; tries at least once. */
-    CompletableFuture<Appended> append(byte[] entry, long deadlineNanos) {
+    CompletableFuture<AppendedEntry> append(byte[] entry, long deadlineNanos) {
         Request request = new Request(CallKind.APPEND, entry, deadlineNanos, "write-timeout");
-        return attempt(request).thenApply(Appended::decode);
+        return attempt(request).thenApply(AppendedEntry::decode);
     }
 
     CompletableFuture<Void> changeVoters(VoterChange change) {

@@ -1,5 +1,10 @@
 package akkord.persistence.log;
 
+import akkord.persistence.log.checkpoint.EpochCheckpoint;
+import akkord.persistence.log.checkpoint.EpochEnd;
+import akkord.persistence.log.checkpoint.RecoveryPoint;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.persistence.log.producers.ProducerTable;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.config.TopicSettings;
@@ -74,7 +79,7 @@ public final class PartitionLog {
         Path folder = LogFolder.of(environment, partition, topicId);
         Force force = environment.force();
         String noteName = LogFiles.noteName(partition, topicId);
-        Emptying.finish(environment, folder, noteName);
+        FullTruncation.finish(environment, folder, noteName);
         RecoveryPoint point = environment.recoveryPoints().opening(noteName, folder);
         Recovery recovery = new Recovery(environment, folder, settings.indexIntervalBytes(), point);
         LogState state = recovery.run();
@@ -223,7 +228,7 @@ public final class PartitionLog {
     private void roll() throws IOException {
         state.active().flushIndexes();
         beginSegment();
-        environment.forceSoon(this);
+        environment.flusher().forceSoon(this);
     }
 
     private void beginSegment() throws IOException {
@@ -259,7 +264,7 @@ public final class PartitionLog {
         force();
         now.active().flushIndexes();
         epochs.writeIfChanged();
-        environment.recoveryPoints().put(noteName, RecoveryPoint.endOf(now));
+        environment.recoveryPoints().put(noteName, now.end());
     }
 
     /** Writes down what is known of the producers, so that a start after a crash reads only the headers behind that. */
@@ -335,7 +340,8 @@ public final class PartitionLog {
         compaction.cutting(offset);
         progress.named();
         try {
-            state = Emptying.run(environment, folder, noteName, state, epochs, offset, settings.indexIntervalBytes());
+            state = FullTruncation.run(
+                    environment, folder, noteName, state, epochs, offset, settings.indexIntervalBytes());
             start.nothingIsDue();
         } catch (IOException halfDone) {
             // no checkpoint may name what is gone by now
@@ -355,12 +361,7 @@ public final class PartitionLog {
     }
 
     private void lowerRecoveryPoint(LogState cutTo) throws IOException {
-        RecoveryPoints points = environment.recoveryPoints();
-        RecoveryPoint point = points.of(noteName);
-        if (point == null || point.offset() <= cutTo.logEndOffset()) return;
-        long start = Math.min(point.logStartOffset(), cutTo.logEndOffset());
-        points.put(noteName, RecoveryPoint.endOf(cutTo).withStart(start));
-        points.write();
+        environment.recoveryPoints().lowerTo(noteName, cutTo.end());
     }
 
     /** From now on these settings hold; a smaller segment size takes effect with the next append. */

@@ -1,6 +1,13 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.batch.BatchSearch;
+import akkord.persistence.log.batch.HeaderWalk;
+import akkord.persistence.log.batch.HeaderWalk.BadHeaderException;
+import akkord.persistence.log.checkpoint.EpochCheckpoint;
+import akkord.persistence.log.checkpoint.RecoveryPoint;
+import akkord.persistence.log.file.FileCache;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.BatchFault;
 import akkord.protocol.batch.RecordBatch;
@@ -136,7 +143,7 @@ final class Recovery {
     private List<Segment> open() throws IOException {
         NavigableMap<Long, Segment> found = new TreeMap<>();
         List<Path> aborted = new ArrayList<>(0);
-        for (Path file : Replacement.finish(folder, force)) {
+        for (Path file : SegmentReplacement.finish(folder, force)) {
             long base = LogFiles.baseOffset(file);
             if (base >= 0) found.put(base, Segment.open(files, force, file, indexIntervalBytes));
             else if (LogFiles.offset(file, LogFiles.ABORTED_SUFFIX) >= 0) aborted.add(file);

@@ -3,6 +3,9 @@ package akkord.persistence.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.journal.state.Entry;
+import akkord.persistence.journal.state.Operation;
+import akkord.persistence.journal.state.Outcome;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,7 +55,7 @@ final class LeaderQueueTest {
     }
 
     private static List<Long> numbers(CompletableFuture<byte[]> answer) {
-        return Appended.decode(answer.join()).outcomes().stream()
+        return AppendedEntry.decode(answer.join()).outcomes().stream()
                 .map(Outcome::highestSequenceNr)
                 .toList();
     }
@@ -73,7 +76,7 @@ final class LeaderQueueTest {
         assertThat(numbers(second)).containsExactly(2L, 3L);
         assertThat(numbers(barrier)).isEmpty();
         assertThat(numbers(third)).containsExactly(4L);
-        assertThat(Appended.decode(barrier.join()).index()).isEqualTo(8);
+        assertThat(AppendedEntry.decode(barrier.join()).index()).isEqualTo(8);
     }
 
     @Test

@@ -1,0 +1,87 @@
+package akkord.actors.partition.fetch;
+
+import akkord.actors.partition.core.ReplicaState;
+import akkord.protocol.partition.PartitionCommand.AwaitCommitted;
+import akkord.protocol.partition.PartitionCommand.AwaitLogEnd;
+import akkord.protocol.partition.PartitionCommand.AwaitRecords;
+import akkord.protocol.partition.PendingFetch;
+
+/**
+ * Fetches that have found nothing to read in a replica's view: those of consumers wait for the high watermark to move, or
+ * for the last stable offset if they read only what is committed, those of followers for the log to grow or to lose its
+ * oldest records.
+ */
+public final class WaitingReaders {
+
+    private final FetchWaiters consumers;
+    private final FetchWaiters committed;
+    private final FetchWaiters followers;
+    private final ReadableBytes readable = new ReadableBytes();
+
+    private long lastStableOffset;
+
+    /** @param waitersMax so many of each kind may wait */
+    public WaitingReaders(int waitersMax) {
+        this.consumers = new FetchWaiters(waitersMax);
+        this.committed = new FetchWaiters(waitersMax);
+        this.followers = new FetchWaiters(waitersMax);
+    }
+
+    /** What a fetch has missed since it looked counts for it at once; then it waits for more. */
+    public void await(AwaitRecords await, ReplicaState state) {
+        boolean sameEpoch = state.leads() && state.leaderEpoch() == await.leaderEpoch();
+        await(consumers, await.fetch(), sameEpoch, await.seenHighWatermark(), state.highWatermark());
+    }
+
+    public void awaitCommitted(AwaitCommitted await, ReplicaState state) {
+        boolean sameEpoch = state.leads() && state.leaderEpoch() == await.leaderEpoch();
+        await(committed, await.fetch(), sameEpoch, await.seenLastStableOffset(), lastStableOffset);
+    }
+
+    private void await(FetchWaiters those, PendingFetch fetch, boolean sameEpoch, long seen, long present) {
+        if (!sameEpoch) those.complete(fetch);
+        else if (seen >= present) those.add(fetch);
+        else those.addBehind(fetch, readable.between(seen, present));
+    }
+
+    /** As {@link #await}, for a follower: it reads up to the end of the log. */
+    public void awaitLogEnd(AwaitLogEnd await, ReplicaState state) {
+        boolean news = !state.leads()
+                || state.leaderEpoch() != await.leaderEpoch()
+                || await.seenLogEnd() < state.logEndOffset();
+        if (news) followers.complete(await.fetch());
+        else followers.add(await.fetch());
+    }
+
+    /** The log was opened, or cut: what was written before is not counted. */
+    public void logEndsAt(long logEndOffset) {
+        readable.reset(logEndOffset);
+    }
+
+    public void wrote(long logEndOffset, long bytes) {
+        readable.wrote(logEndOffset, bytes);
+    }
+
+    public void highWatermarkMoved(long from, long to) {
+        consumers.offer(readable.between(from, to));
+    }
+
+    /** Every transaction below {@code offset} has ended by now. */
+    public void stableBelow(long offset) {
+        long before = lastStableOffset;
+        lastStableOffset = offset;
+        if (offset > before && committed.size() > 0) committed.offer(readable.between(before, offset));
+    }
+
+    /** The log begins or ends elsewhere than before. */
+    public void logMoved() {
+        followers.completeAll();
+    }
+
+    /** Another node may have the records now. */
+    public void leadershipChanged() {
+        consumers.completeAll();
+        committed.completeAll();
+        followers.completeAll();
+    }
+}

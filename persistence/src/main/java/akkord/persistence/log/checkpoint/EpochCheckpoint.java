@@ -1,0 +1,132 @@
+package akkord.persistence.log.checkpoint;
+
+import akkord.persistence.log.file.CheckedText;
+import akkord.persistence.log.file.Force;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where each leader's epoch begins in a log: {@code leader-epoch-checkpoint}. Kept in memory, and written before the
+ * recovery point moves: so the file is right below that point, and what lies above is read from the batches at the next
+ * start. Nobody who writes in a new epoch waits for it. Only the owner changes it; any thread may ask {@link #endOffset}.
+ */
+public final class EpochCheckpoint {
+
+    public static final String FILE = "leader-epoch-checkpoint";
+
+    private final Path file;
+    private final Force force;
+    private final ConcurrentNavigableMap<Integer, Long> starts;
+    private volatile boolean changed;
+
+    private EpochCheckpoint(Path file, Force force, ConcurrentNavigableMap<Integer, Long> starts) {
+        this.file = file;
+        this.force = force;
+        this.starts = starts;
+    }
+
+    public static EpochCheckpoint empty(Path folder, Force force) {
+        return new EpochCheckpoint(folder.resolve(FILE), force, new ConcurrentSkipListMap<>());
+    }
+
+    /** Null when the file is missing or damaged. */
+    public static @Nullable EpochCheckpoint read(Path folder, Force force) throws IOException {
+        Path file = folder.resolve(FILE);
+        List<String> lines = CheckedText.read(file).lines();
+        if (lines == null) return null;
+        ConcurrentNavigableMap<Integer, Long> starts = new ConcurrentSkipListMap<>();
+        for (String line : lines) {
+            String[] fields = line.split(" ");
+            starts.put(Integer.parseInt(fields[0]), Long.parseLong(fields[1]));
+        }
+        return new EpochCheckpoint(file, force, starts);
+    }
+
+    public int latestEpoch() {
+        Map.Entry<Integer, Long> last = starts.lastEntry();
+        return last == null ? -1 : last.getKey();
+    }
+
+    /** Notes that the batch at {@code offset} was written in {@code epoch}; says whether that is news. */
+    public boolean note(int epoch, long offset) {
+        if (epoch <= latestEpoch()) return false;
+        starts.put(epoch, offset);
+        changed = true;
+        return true;
+    }
+
+    /** Takes back what {@link #note} has just added. */
+    public void forget(int epoch) {
+        starts.remove(epoch);
+        changed = true;
+    }
+
+    /** In which epoch the record at {@code offset} was written; -1 if that is not known. */
+    public int epochAt(long offset) {
+        int epoch = -1;
+        for (Map.Entry<Integer, Long> start : starts.entrySet()) {
+            if (start.getValue() > offset) break;
+            epoch = start.getKey();
+        }
+        return epoch;
+    }
+
+    /** Where the largest epoch up to {@code epoch} ends. */
+    public EpochEnd endOffset(int epoch, long logEndOffset) {
+        if (epoch < 0 || epoch > latestEpoch()) return EpochEnd.UNKNOWN;
+        if (epoch == latestEpoch()) return new EpochEnd(epoch, logEndOffset);
+        Map.Entry<Integer, Long> at = starts.floorEntry(epoch);
+        Map.Entry<Integer, Long> next = starts.higherEntry(epoch);
+        if (at == null || next == null) return EpochEnd.UNKNOWN;
+        return new EpochEnd(at.getKey(), next.getValue());
+    }
+
+    /** Forgets epochs that begin at {@code offset} or behind. */
+    public void truncateFrom(long offset) {
+        if (starts.values().removeIf(start -> start >= offset)) changed = true;
+    }
+
+    /** Forgets all: none of them has a record any more. */
+    public void clear() throws IOException {
+        starts.clear();
+        write();
+    }
+
+    /** Epochs that end before {@code logStartOffset} go; the one that holds it begins there. */
+    public void truncateBefore(long logStartOffset) {
+        while (starts.size() > 1) {
+            Map.Entry<Integer, Long> second = starts.higherEntry(starts.firstKey());
+            if (second == null || second.getValue() > logStartOffset) break;
+            starts.pollFirstEntry();
+            changed = true;
+        }
+        if (!starts.isEmpty() && starts.firstEntry().getValue() < logStartOffset) {
+            starts.put(starts.firstKey(), logStartOffset);
+            changed = true;
+        }
+    }
+
+    /** Returns when the file on the disk has all that was noted before the call. */
+    public void writeIfChanged() throws IOException {
+        if (changed) write();
+    }
+
+    public void write() throws IOException {
+        // first, for the owner may note an epoch while this goes on
+        changed = false;
+        List<String> lines = new ArrayList<>(starts.size());
+        starts.forEach((epoch, start) -> lines.add(epoch + " " + start));
+        try {
+            CheckedText.write(file, lines, force);
+        } catch (IOException failed) {
+            changed = true;
+            throw failed;
+        }
+    }
+}

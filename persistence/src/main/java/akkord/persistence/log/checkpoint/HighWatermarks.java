@@ -1,0 +1,83 @@
+package akkord.persistence.log.checkpoint;
+
+import akkord.persistence.log.file.CheckedText;
+import akkord.persistence.log.file.Force;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * How far each log of a node was known to be committed, by {@code LogFiles.noteName}, in one file that is replaced whole. An older, lower one is
+ * safe: so it is not forced to the disk more often than it is asked to be, and a file that is lost costs nothing but
+ * that a new leader has to find out anew.
+ */
+public final class HighWatermarks {
+
+    static final String FILE = "high-watermarks";
+
+    private final Path file;
+    private final Force force;
+    private final Map<String, Long> offsets = new ConcurrentHashMap<>();
+    private volatile boolean changed;
+    private boolean closed;
+
+    private HighWatermarks(Path file, Force force) {
+        this.file = file;
+        this.force = force;
+    }
+
+    public static HighWatermarks open(Path logsFolder, Force force) throws IOException {
+        HighWatermarks read = new HighWatermarks(logsFolder.resolve(FILE), force);
+        List<String> lines = CheckedText.read(read.file).lines();
+        if (lines == null) return read;
+        for (String line : lines) {
+            int space = line.lastIndexOf(' ');
+            if (space > 0) read.offsets.put(line.substring(0, space), Long.parseLong(line.substring(space + 1)));
+        }
+        return read;
+    }
+
+    /** 0 when nothing is known of it. */
+    public long of(String logName) {
+        return offsets.getOrDefault(logName, 0L);
+    }
+
+    public void put(String logName, long offset) {
+        Long before = offsets.put(logName, offset);
+        if (before == null || before != offset) changed = true;
+    }
+
+    /** Of a log that is gone. */
+    public void remove(String logName) {
+        if (offsets.remove(logName) != null) changed = true;
+    }
+
+    /** Of logs that are gone. */
+    public void removeIf(Predicate<String> isGone) {
+        if (offsets.keySet().removeIf(isGone)) changed = true;
+    }
+
+    /** From here on the file is that of whoever opens the folder next. */
+    public synchronized void close() {
+        closed = true;
+    }
+
+    /** Writes the file if anything in it is new. */
+    public synchronized void write() throws IOException {
+        if (!changed || closed) return;
+        changed = false;
+        List<String> lines = new ArrayList<>(offsets.size());
+        new TreeMap<>(offsets).forEach((name, offset) -> lines.add(name + " " + offset));
+        try {
+            CheckedText.write(file, lines, force);
+        } catch (IOException failed) {
+            changed = true;
+            throw failed;
+        }
+    }
+}
