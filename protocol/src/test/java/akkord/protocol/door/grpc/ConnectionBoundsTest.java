@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -127,6 +128,32 @@ class ConnectionBoundsTest {
     void anUpgradeWithSettingsThatCannotBeReadIsAnsweredInTheOldProtocol() throws IOException {
         try (Socket socket = connect("127.0.0.1")) {
             assertThat(offerUpgrade(socket, "AAM")).startsWith("HTTP/1.1 415");
+        }
+    }
+
+    @Test
+    void theRequestThatOfferedTheUpgradeIsAnsweredThoughAnotherBeginsMeanwhile() throws IOException {
+        String preface = HexFormat.of().formatHex("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
+        String noSettings = "000000040000000000";
+        String getOnStream3 = "000003010500000003828684";
+        try (Socket socket = connect("127.0.0.1")) {
+            assertThat(offerUpgrade(socket, "AAMAAABk")).startsWith("HTTP/1.1 101");
+
+            socket.getOutputStream().write(HexFormat.of().parseHex(preface + noSettings + getOnStream3));
+
+            assertThat(List.of(nextAnsweredStream(socket), nextAnsweredStream(socket)))
+                    .containsExactlyInAnyOrder(1, 3);
+        }
+    }
+
+    private static int nextAnsweredStream(Socket socket) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        while (true) {
+            int lengthAndType = in.readInt();
+            in.skipNBytes(1);
+            int stream = in.readInt();
+            in.skipNBytes(lengthAndType >>> 8);
+            if ((lengthAndType & 0xff) == HEADERS) return stream;
         }
     }
 

@@ -8,7 +8,8 @@ import akka.util.ByteString;
  * only the nine bytes before each frame.
  */
 final class HeaderBlockBound {
-    private static final int PREFACE_BYTES = 24;
+    static final int PREFACE_BYTES = 24;
+
     private static final int DATA = 0;
     private static final int HEADERS = 1;
     private static final int CONTINUATION = 9;

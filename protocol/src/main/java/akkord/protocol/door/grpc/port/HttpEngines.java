@@ -30,13 +30,10 @@ import akka.stream.TLSProtocol.SslTlsOutbound;
 import akka.stream.javadsl.BidiFlow;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
-import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -130,39 +127,32 @@ final class HttpEngines {
                         http2.<Object>mapMaterializedValue(any -> any).asScala()));
     }
 
-    /**
-     * The rest of a connection, on which the request that made the offer is stream 1. That request waits for the client's preface:
-     * curl gives up if much arrives together with the status 101.
-     */
+    /** The rest of a connection, on which the request that made the offer is the {@link FirstStream}. */
     private Flow<ByteString, ByteString, ?> upgraded(
             HttpRequest offer,
             Seq<Setting> ofClient,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler,
             Predicate<ByteString> frames) {
-        HttpRequest first = (HttpRequest)
-                offer.withProtocol(HttpProtocols.HTTP$div2$u002E0()).addAttribute(Http2.streamId(), 1);
-        CompletableFuture<List<HttpRequest>> prefaced = new CompletableFuture<>();
+        FirstStream first = new FirstStream();
+        HttpRequest offered = (HttpRequest)
+                offer.withProtocol(HttpProtocols.HTTP$div2$u002E0()).addAttribute(Http2.streamId(), FirstStream.ID);
         var engine = Flow.<HttpRequest>create()
-                .merge(Source.completionStage(prefaced).mapConcat(requests -> requests))
+                .map(request ->
+                        request.getAttribute(Http2.streamId()).equals(Optional.of(FirstStream.ID)) ? offered : request)
                 .via(streams(handler))
                 .joinMat(
                         new BidiFlow<>(Http2Blueprint.serverStack(
                                 settings,
                                 system.log(),
                                 ofClient,
-                                true,
+                                /* upgraded: */ false,
                                 NoOpTelemetry$.MODULE$,
                                 http.dateHeaderRendering())),
                         Keep.<NotUsed, ServerTerminator>right());
         return Flow.<ByteString>create()
                 .filter(frames::test)
-                .map(bytes -> {
-                    if (!prefaced.isDone()) prefaced.complete(List.of(first));
-                    return bytes;
-                })
-                .watchTermination(
-                        (ignored, ended) -> ended.whenComplete((done, failure) -> prefaced.complete(List.of())))
-                .viaMat(engine, Keep.<CompletionStage<Done>, ServerTerminator>right())
+                .map(first::openedBehindPreface)
+                .viaMat(engine, Keep.<NotUsed, ServerTerminator>right())
                 .watchTermination((connection, ended) -> {
                     remember(connection, ended);
                     return ended;
