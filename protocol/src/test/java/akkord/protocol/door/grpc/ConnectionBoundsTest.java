@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.grpc.health.v1.HealthCheckRequest;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.PartitionFetch;
+import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.security.ClientQuota;
 import akkord.protocol.security.QuotaEntity;
 import akkord.protocol.security.QuotaKind;
@@ -32,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a connection may cost before it has said who it is. The idle time-out is off, so that nothing else closes one. */
 class ConnectionBoundsTest {
+    private static final String PREFACE = HexFormat.of().formatHex("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
+    private static final int DATA = 0;
     private static final int HEADERS = 1;
     private static final int SETTINGS = 4;
     private static final int CONTINUATION = 9;
@@ -93,10 +98,14 @@ class ConnectionBoundsTest {
         }
     }
 
-    /** @return the head of the answer */
     private static String offerUpgrade(Socket socket, String settings) throws IOException {
-        String offer = "GET / HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\n"
-                + "HTTP2-Settings: " + settings + "\r\n\r\n";
+        return offerUpgrade(socket, "GET / HTTP/1.1", settings, "");
+    }
+
+    /** @return the head of the answer */
+    private static String offerUpgrade(Socket socket, String request, String settings, String body) throws IOException {
+        String offer = request + "\r\nHost: localhost\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\n"
+                + "HTTP2-Settings: " + settings + "\r\n\r\n" + body;
         socket.getOutputStream().write(offer.getBytes(UTF_8));
         DataInputStream in = new DataInputStream(socket.getInputStream());
         StringBuilder head = new StringBuilder();
@@ -133,27 +142,52 @@ class ConnectionBoundsTest {
 
     @Test
     void theRequestThatOfferedTheUpgradeIsAnsweredThoughAnotherBeginsMeanwhile() throws IOException {
-        String preface = HexFormat.of().formatHex("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
         String noSettings = "000000040000000000";
         String getOnStream3 = "000003010500000003828684";
         try (Socket socket = connect("127.0.0.1")) {
             assertThat(offerUpgrade(socket, "AAMAAABk")).startsWith("HTTP/1.1 101");
 
-            socket.getOutputStream().write(HexFormat.of().parseHex(preface + noSettings + getOnStream3));
+            socket.getOutputStream().write(HexFormat.of().parseHex(PREFACE + noSettings + getOnStream3));
 
-            assertThat(List.of(nextAnsweredStream(socket), nextAnsweredStream(socket)))
+            assertThat(List.of(next(HEADERS, socket).stream(), next(HEADERS, socket).stream()))
                     .containsExactlyInAnyOrder(1, 3);
         }
     }
 
-    private static int nextAnsweredStream(Socket socket) throws IOException {
+    /** Akka HTTP holds two frames for each stream whose client does not read. */
+    @Test
+    void framesStaySmallThoughTheClientAllowsLargeOnes() throws IOException {
+        admin.produce(DoorCalls.one("large", "x".repeat(40_000)));
+        byte[] fetch = FetchRequest.newBuilder()
+                .addPartitions(PartitionFetch.newBuilder()
+                        .setTopic("large")
+                        .setStart(Start.newBuilder().setOffset(0)))
+                .build()
+                .toByteArray();
+        String call = "POST /akkord.v1.Fetch/Fetch HTTP/1.1\r\nContent-Type: application/grpc\r\nContent-Length: "
+                + (5 + fetch.length) + "\r\nAuthorization: "
+                + SecuredDoor.basic("admin", SecuredDoor.PASSWORD).get("authorization");
+        String body = "\0\0\0\0" + (char) fetch.length + new String(fetch, UTF_8);
+        String framesOfAMegabyte = "000500100000";
+        try (Socket socket = connect("127.0.0.1")) {
+            assertThat(offerUpgrade(socket, call, "AAUAEAAA", body)).startsWith("HTTP/1.1 101");
+
+            socket.getOutputStream().write(HexFormat.of().parseHex(PREFACE + "000006040000000000" + framesOfAMegabyte));
+
+            assertThat(next(DATA, socket).length()).isEqualTo(16_384);
+        }
+    }
+
+    private record Frame(int stream, int length) {}
+
+    private static Frame next(int type, Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         while (true) {
             int lengthAndType = in.readInt();
             in.skipNBytes(1);
-            int stream = in.readInt();
-            in.skipNBytes(lengthAndType >>> 8);
-            if ((lengthAndType & 0xff) == HEADERS) return stream;
+            Frame frame = new Frame(in.readInt(), lengthAndType >>> 8);
+            in.skipNBytes(frame.length());
+            if ((lengthAndType & 0xff) == type) return frame;
         }
     }
 

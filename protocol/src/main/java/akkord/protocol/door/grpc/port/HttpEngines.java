@@ -7,7 +7,7 @@ import akka.http.impl.engine.HttpConnectionIdleTimeoutBidi;
 import akka.http.impl.engine.http2.FrameEvent.Setting;
 import akka.http.impl.engine.http2.Http2;
 import akka.http.impl.engine.http2.Http2Blueprint;
-import akka.http.impl.engine.http2.NoOpTelemetry$;
+import akka.http.impl.engine.http2.Http2Blueprint$;
 import akka.http.impl.engine.http2.ProtocolSwitch;
 import akka.http.impl.engine.server.GracefulTerminatorStage;
 import akka.http.impl.engine.server.MasterServerTerminator;
@@ -33,19 +33,21 @@ import akka.stream.javadsl.Keep;
 import akka.util.ByteString;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import scala.Option;
 import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
 import scala.util.Try;
 
 /**
  * Akka HTTP's engines for HTTP/1.1 and HTTP/2, for one connection at a time. Its public API gives HTTP/2 only together with the
- * socket, with no place for a bound between them; this is the one class that uses its internal one (decision 25).
+ * socket, with no place for a bound between them; only this class and {@link Http2Layers} use its internal one (decision 25).
  */
 final class HttpEngines {
     private static final ByteString PREFACE_BEGINS = ByteString.fromString("PRI ");
@@ -56,6 +58,7 @@ final class HttpEngines {
     private final boolean encrypted;
     private final HttpExt http;
     private final MasterServerTerminator open;
+    private final Http2Layers layers;
     private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, ServerTerminator> http1;
     private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, ServerTerminator> http2;
 
@@ -68,8 +71,8 @@ final class HttpEngines {
         open = new MasterServerTerminator(system.log());
         http1 = new BidiFlow<>(GracefulTerminatorStage.apply(system, settings)
                 .atop(http.serverLayer(settings, Option.empty(), system.log(), encrypted)));
-        http2 = new BidiFlow<>(Http2Blueprint.serverStackTls(
-                settings, system.log(), NoOpTelemetry$.MODULE$, http.dateHeaderRendering()));
+        layers = new Http2Layers(settings, system.log(), http.dateHeaderRendering());
+        http2 = layers.stack(List.of()).atop(new BidiFlow<>(Http2Blueprint$.MODULE$.unwrapTls()));
     }
 
     /**
@@ -140,15 +143,7 @@ final class HttpEngines {
                 .map(request ->
                         request.getAttribute(Http2.streamId()).equals(Optional.of(FirstStream.ID)) ? offered : request)
                 .via(streams(handler))
-                .joinMat(
-                        new BidiFlow<>(Http2Blueprint.serverStack(
-                                settings,
-                                system.log(),
-                                ofClient,
-                                /* upgraded: */ false,
-                                NoOpTelemetry$.MODULE$,
-                                http.dateHeaderRendering())),
-                        Keep.<NotUsed, ServerTerminator>right());
+                .joinMat(layers.stack(CollectionConverters.asJava(ofClient)), Keep.<NotUsed, ServerTerminator>right());
         return Flow.<ByteString>create()
                 .filter(frames::test)
                 .map(first::openedBehindPreface)

@@ -1,0 +1,73 @@
+package akkord.protocol.door.grpc.port;
+
+import akka.NotUsed;
+import akka.event.LoggingAdapter;
+import akka.http.impl.engine.http2.FrameEvent;
+import akka.http.impl.engine.http2.FrameEvent.Setting;
+import akka.http.impl.engine.http2.FrameEvent.SettingsFrame;
+import akka.http.impl.engine.http2.FrameLogger;
+import akka.http.impl.engine.http2.Http2Blueprint;
+import akka.http.impl.engine.http2.Http2SubStream;
+import akka.http.impl.engine.parsing.HttpHeaderParser;
+import akka.http.impl.engine.rendering.DateHeaderRendering;
+import akka.http.impl.engine.server.ServerTerminator;
+import akka.http.scaladsl.model.HttpRequest;
+import akka.http.scaladsl.model.HttpResponse;
+import akka.http.scaladsl.settings.ServerSettings;
+import akka.stream.javadsl.BidiFlow;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
+import akka.util.ByteString;
+import java.util.List;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Akka HTTP's layers for HTTP/2, which here do not learn that a client allows frames above the default of 16 KiB. They hold two frames
+ * for each stream whose client does not read: that would be up to 32 MiB, outside of the node's bounds on answers.
+ */
+final class Http2Layers {
+    /** RFC 9113, section 6.5.2. */
+    private static final int MAX_FRAME_SIZE = 5;
+
+    private final ServerSettings settings;
+    // Shared by all connections: each of the two has a parser of headers, which is large.
+    private final BidiFlow<HttpResponse, Http2SubStream, Http2SubStream, HttpRequest, NotUsed> messages;
+    private final BidiFlow<FrameEvent, ByteString, ByteString, FrameEvent, NotUsed> frames;
+
+    Http2Layers(ServerSettings settings, LoggingAdapter log, DateHeaderRendering dates) {
+        this.settings = settings;
+        var parsing = settings.parserSettings();
+        messages = new BidiFlow<>(Http2Blueprint.httpLayer(settings, log, dates));
+        frames = BidiFlow.fromFlows(
+                        Flow.<FrameEvent>create(),
+                        Flow.<FrameEvent, FrameEvent>fromFunction(Http2Layers::withoutFrameSize))
+                .atop(new BidiFlow<>(
+                        FrameLogger.logFramesIfEnabled(settings.http2Settings().logFrames())))
+                .atop(new BidiFlow<>(Http2Blueprint.hpackCoding(HttpHeaderParser.apply(parsing, log), parsing)))
+                .atop(new BidiFlow<>(Http2Blueprint.framing(settings.http2Settings(), log)))
+                .atop(new BidiFlow<>(Http2Blueprint.errorHandling(log)))
+                .atop(new BidiFlow<>(Http2Blueprint.idleTimeoutIfConfigured(
+                        settings.timeouts().idleTimeout())));
+    }
+
+    /** @param ofClient the settings that came with an {@link UpgradeOffer}, if any */
+    BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, ServerTerminator> stack(List<Setting> ofClient) {
+        var streams = new BidiFlow<>(Http2Blueprint.serverDemux(
+                settings.http2Settings(), withoutFrameSize(ofClient), /* upgraded= */ false));
+        return messages.atop(streams, Keep.<NotUsed, ServerTerminator>right()).atop(frames);
+    }
+
+    private static FrameEvent withoutFrameSize(FrameEvent frame) {
+        return frame instanceof SettingsFrame some
+                ? new SettingsFrame(withoutFrameSize(CollectionConverters.asJava(some.settings())))
+                : frame;
+    }
+
+    private static Seq<Setting> withoutFrameSize(List<Setting> ofClient) {
+        List<Setting> others = ofClient.stream()
+                .filter(setting -> setting.identifier().id() != MAX_FRAME_SIZE)
+                .toList();
+        return CollectionConverters.asScala(others).toList();
+    }
+}
