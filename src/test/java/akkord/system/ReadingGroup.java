@@ -47,7 +47,7 @@ final class ReadingGroup implements AutoCloseable {
         process = started();
         listener = thread(this::listen, mortal);
         members = Arrays.stream(others)
-                .map(member -> new ReadingMember(servers, topic, name, member, new Ear(member)))
+                .map(member -> new ReadingMember(servers, topic, name, member, new CheckingListener(member)))
                 .toList();
         threads = IntStream.range(0, others.length)
                 .mapToObj(i -> thread(members.get(i)::run, others[i]))
@@ -75,7 +75,7 @@ final class ReadingGroup implements AutoCloseable {
     }
 
     private void listen() {
-        Ear ear = new Ear(mortal);
+        CheckingListener ear = new CheckingListener(mortal);
         try (BufferedReader lines = process.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) ear.hear(line);
         } catch (IOException e) {
@@ -141,11 +141,11 @@ final class ReadingGroup implements AutoCloseable {
     }
 
     /** Hears what one member tells, and what is wrong with it. */
-    private final class Ear implements ReadingMember.Told {
+    private final class CheckingListener implements ReadingMember.Listener {
 
         private final String member;
 
-        Ear(String member) {
+        CheckingListener(String member) {
             this.member = member;
         }
 

@@ -21,8 +21,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /** A member of a group, of either protocol, that reads a topic and commits what it has read, until it is ended. */
 final class ReadingMember implements ConsumerRebalanceListener {
 
-    /** What it tells of itself, in this order for a record that it has read. */
-    interface Told {
+    /** Hears of the member's partitions, records and commits; of each record in the order of these methods. */
+    interface Listener {
 
         void owns(Set<Integer> partitions);
 
@@ -40,7 +40,7 @@ final class ReadingMember implements ConsumerRebalanceListener {
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final String topic;
-    private final Told told;
+    private final Listener listener;
     private final KafkaConsumer<byte[], String> consumer;
     private final Set<Integer> owned = new TreeSet<>();
     private final Set<Integer> begun = new HashSet<>();
@@ -48,14 +48,14 @@ final class ReadingMember implements ConsumerRebalanceListener {
     private volatile boolean ended;
 
     /** Of the consumer protocol. */
-    ReadingMember(String servers, String topic, String group, String client, Told told) {
-        this(servers, "consumer", topic, group, client, told);
+    ReadingMember(String servers, String topic, String group, String client, Listener listener) {
+        this(servers, "consumer", topic, group, client, listener);
     }
 
     /** @param protocol {@code classic} or {@code consumer} */
-    ReadingMember(String servers, String protocol, String topic, String group, String client, Told told) {
+    ReadingMember(String servers, String protocol, String topic, String group, String client, Listener listener) {
         this.topic = topic;
-        this.told = told;
+        this.listener = listener;
         consumer = new KafkaConsumer<>(
                 Map.of(
                         "bootstrap.servers",
@@ -76,7 +76,7 @@ final class ReadingMember implements ConsumerRebalanceListener {
 
     /** @param arguments servers, topic, group and client. Prints what it has to tell, a line each, words between blanks */
     public static void main(String[] arguments) {
-        new ReadingMember(arguments[0], arguments[1], arguments[2], arguments[3], new Printing()).run();
+        new ReadingMember(arguments[0], arguments[1], arguments[2], arguments[3], new PrintingListener()).run();
     }
 
     /** Until it is ended. */
@@ -95,8 +95,8 @@ final class ReadingMember implements ConsumerRebalanceListener {
     }
 
     private void take(ConsumerRecord<byte[], String> record) {
-        if (begun.add(record.partition())) told.begins(record.partition(), record.offset());
-        told.read(record.partition(), record.offset(), record.value());
+        if (begun.add(record.partition())) listener.begins(record.partition(), record.offset());
+        listener.read(record.partition(), record.offset(), record.value());
         uncommitted.put(new TopicPartition(topic, record.partition()), new OffsetAndMetadata(record.offset() + 1));
     }
 
@@ -104,13 +104,13 @@ final class ReadingMember implements ConsumerRebalanceListener {
     private void commit() {
         try {
             consumer.committed(uncommitted.keySet())
-                    .forEach((partition, kept) -> told.kept(partition.partition(), kept == null ? -1 : kept.offset()));
+                    .forEach((partition, kept) -> listener.kept(partition.partition(), kept == null ? -1 : kept.offset()));
             consumer.commitSync(uncommitted);
         } catch (KafkaException again) {
             System.out.println("a commit was refused: " + again);
             return;
         }
-        uncommitted.forEach((partition, next) -> told.committed(partition.partition(), next.offset()));
+        uncommitted.forEach((partition, next) -> listener.committed(partition.partition(), next.offset()));
         uncommitted.clear();
     }
 
@@ -120,17 +120,17 @@ final class ReadingMember implements ConsumerRebalanceListener {
             owned.add(partition.partition());
             begun.remove(partition.partition());
         }
-        told.owns(Set.copyOf(owned));
+        listener.owns(Set.copyOf(owned));
     }
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
         partitions.forEach(uncommitted::remove);
         for (TopicPartition partition : partitions) owned.remove(partition.partition());
-        told.owns(Set.copyOf(owned));
+        listener.owns(Set.copyOf(owned));
     }
 
-    private static final class Printing implements Told {
+    private static final class PrintingListener implements Listener {
 
         @Override
         public void owns(Set<Integer> partitions) {

@@ -38,7 +38,7 @@ final class RebalancingGroup implements AutoCloseable {
 
     void add(String member) {
         owned.put(member, Set.of());
-        ReadingMember reading = new ReadingMember(servers, protocol, topic, name, member, new Ear(member));
+        ReadingMember reading = new ReadingMember(servers, protocol, topic, name, member, new CheckingListener(member));
         members.add(reading);
         Thread thread = new Thread(reading::run, member);
         thread.setUncaughtExceptionHandler((of, failure) -> faults.add(member + " failed: " + failure));
@@ -88,11 +88,11 @@ final class RebalancingGroup implements AutoCloseable {
         for (Thread thread : threads) thread.join();
     }
 
-    private final class Ear implements ReadingMember.Told {
+    private final class CheckingListener implements ReadingMember.Listener {
 
         private final String member;
 
-        Ear(String member) {
+        CheckingListener(String member) {
             this.member = member;
         }
 
