@@ -37,8 +37,9 @@ class MirrorMakerTest {
             emit.checkpoints.interval.seconds = 1
             refresh.groups.interval.seconds = 1
             offset.lag.max = 0
-            offset.flush.interval.ms = 500
-            plugin.discovery = service_load
+            # settings of the worker count only with the name of its cluster; the last offset would be told after a minute
+            b.offset.flush.interval.ms = 500
+            b.plugin.discovery = service_load
             offset.storage.partitions = 2
             status.storage.partitions = 1
             replication.factor = 1
