@@ -40,6 +40,16 @@ final class CommittedReader implements AutoCloseable {
         return values;
     }
 
+    /** The same with all values that are committed now, however many more are written meanwhile. */
+    Map<Integer, List<String>> readToPresentEnd(Duration atMost) {
+        Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment(), atMost);
+        Eventually.holds("all committed records are read", atMost, () -> {
+            read();
+            return ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+        });
+        return values;
+    }
+
     /** Whether all that can be read now was read. */
     boolean isAtEnd() {
         return consumer.endOffsets(consumer.assignment()).entrySet().stream()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.system.kafka.connect.CountingConnector;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -32,7 +33,8 @@ final class ConnectTest {
 
     @Test
     void aSourceIsCopiedExactlyOnceThoughNodesAndWorkersAreKilled() throws Exception {
-        try (RunningCluster cluster = RunningCluster.start(folder, NODES)) {
+        try (RunningCluster cluster =
+                RunningCluster.start(folder, NODES, "-Dbroker.group.initial.rebalance.delay.ms=0")) {
             String servers = String.join(
                     ",", cluster.others().stream().map(RunningNode::kafkaServer).toList());
             create(servers);
@@ -75,12 +77,15 @@ final class ConnectTest {
         return worker.ask(method, "/connectors/counting/" + what, body);
     }
 
-    /** Of every task; what is there is whole, in order, and nothing is there twice. */
+    /**
+     * Until each task has written more than it has now; its records are whole, in order, and none is there twice. A task that
+     * was down need not catch up with the others.
+     */
     private static void awaitMore(CommittedReader counted) {
-        long enough =
-                counted.read().values().stream().mapToInt(List::size).max().orElse(0) + (long) PROGRESS;
-        Eventually.holds("more records of every task", WITHIN, () -> counted.read().values().stream()
-                .allMatch(values -> values.size() >= enough));
+        Map<Integer, Integer> enough = new HashMap<>();
+        counted.readToPresentEnd(WITHIN).forEach((task, values) -> enough.put(task, values.size() + PROGRESS));
+        Eventually.holds("more records of every task", WITHIN, () -> counted.read().entrySet().stream()
+                .allMatch(task -> task.getValue().size() >= enough.get(task.getKey())));
         counted.read().forEach((task, values) -> assertThat(values)
                 .as("task " + task)
                 .isEqualTo(LongStream.range(0, values.size())
