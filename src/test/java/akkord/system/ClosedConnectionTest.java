@@ -13,14 +13,15 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two consumers of a group, one of them in a process, that reach the node through a relay. The relay cuts their connections,
@@ -61,57 +62,82 @@ class ClosedConnectionTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"classic", "consumer"})
-    void aKilledMemberIsGoneLongBeforeItsSessionAndOneThatIsCutOffAMomentStays(String protocol) throws Exception {
-        try (RunningNode node = RunningNode.start(
-                        folder.resolve("node"),
-                        "-Dakkord.advertised-host=" + RELAY,
-                        "-Dbroker.group.initial.rebalance.delay.ms=0");
-                Relay relay = relayTo(node)) {
-            String servers = RELAY + ":" + port(node);
+    /** The two members of a group. The group and its topic have the name of their protocol. */
+    private static final class Group implements AutoCloseable {
+        private final String protocol;
+        private final Heard living = new Heard();
+        private final Heard mortal = new Heard();
+        private final BeatingMember member;
+        private final Thread thread;
+        private final Process process;
+
+        Group(String servers, String protocol) throws Exception {
+            this.protocol = protocol;
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
                 admin.createTopics(List.of(new NewTopic(protocol, PARTITIONS, (short) 1)))
                         .all()
                         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             }
-            Heard living = new Heard();
-            Heard mortal = new Heard();
-            BeatingMember member = new BeatingMember(servers, protocol, protocol, living::hear);
-            Thread thread = new Thread(member::run, "living");
-            Process process = started(servers, protocol, mortal);
-            try {
-                thread.start();
-                Eventually.holds(
-                        "half for each",
-                        PATIENCE,
-                        () -> living.owns.get() == PARTITIONS / 2 && mortal.owns.get() == PARTITIONS / 2);
-                beat(living, mortal);
-                List<String> before = List.of(living.changes.toString(), mortal.changes.toString());
+            member = new BeatingMember(servers, protocol, protocol, living::hear);
+            process = started(servers, protocol, mortal);
+            thread = new Thread(member::run, "living");
+            thread.start();
+        }
 
-                assertThat(relay.cut()).as("connections that were cut").isGreaterThan(3);
-                beat(living, mortal);
-                assertThat(List.of(living.changes.toString(), mortal.changes.toString()))
-                        .as("nobody has noticed: " + node.logTail())
-                        .isEqualTo(before);
+        boolean isShared() {
+            return living.owns.get() == PARTITIONS / 2 && mortal.owns.get() == PARTITIONS / 2;
+        }
 
-                process.destroyForcibly().waitFor();
-                Eventually.holds("all for one", SOON, () -> living.owns.get() == PARTITIONS);
-                assertThat(node.logTail())
-                        .containsPattern("was not heard of for [3-9]\\d{3} ms after its connection was closed");
-            } finally {
-                process.destroyForcibly();
-                member.end();
-                thread.join();
-            }
+        String changes() {
+            return protocol + ": " + living.changes + ", " + mortal.changes;
+        }
+
+        @Override
+        public void close() throws InterruptedException {
+            process.destroyForcibly();
+            member.end();
+            thread.join();
         }
     }
 
-    /** Until both have sent so many more heartbeats. */
-    private static void beat(Heard one, Heard other) {
-        long first = one.beats.get() + BEATS;
-        long second = other.beats.get() + BEATS;
-        Eventually.holds("heartbeats", PATIENCE, () -> one.beats.get() >= first && other.beats.get() >= second);
+    /** A group of each protocol at the same time, since most of the test is waiting for heartbeats. */
+    @Test
+    void aKilledMemberIsGoneLongBeforeItsSessionAndOneThatIsCutOffAMomentStays() throws Exception {
+        try (RunningNode node = RunningNode.start(
+                        folder.resolve("node"),
+                        "-Dakkord.advertised-host=" + RELAY,
+                        "-Dbroker.group.initial.rebalance.delay.ms=0");
+                Relay relay = relayTo(node);
+                Group classic = new Group(RELAY + ":" + port(node), "classic");
+                Group consumer = new Group(RELAY + ":" + port(node), "consumer")) {
+            List<Group> groups = List.of(classic, consumer);
+            Eventually.holds("half for each", PATIENCE, () -> classic.isShared() && consumer.isShared());
+            beat(groups);
+            List<String> before = groups.stream().map(Group::changes).toList();
+
+            assertThat(relay.cut()).as("connections that were cut").isGreaterThan(3 * groups.size());
+            beat(groups);
+            assertThat(groups)
+                    .map(Group::changes)
+                    .as("nobody has noticed: " + node.logTail())
+                    .isEqualTo(before);
+
+            for (Group group : groups) group.process.destroyForcibly().waitFor();
+            Eventually.holds("all for one", SOON, () -> groups.stream()
+                    .allMatch(group -> group.living.owns.get() == PARTITIONS));
+            for (Group group : groups)
+                assertThat(node.logTail())
+                        .containsPattern("group " + group.protocol
+                                + " .*was not heard of for [3-9]\\d{3} ms after its connection was closed");
+        }
+    }
+
+    /** Until each member has sent so many more heartbeats. */
+    private static void beat(List<Group> groups) {
+        Map<Heard, Long> enough = groups.stream()
+                .flatMap(group -> Stream.of(group.living, group.mortal))
+                .collect(Collectors.toMap(member -> member, member -> member.beats.get() + BEATS));
+        enough.forEach((member, beats) -> Eventually.holds("heartbeats", PATIENCE, () -> member.beats.get() >= beats));
     }
 
     private static int port(RunningNode node) {
