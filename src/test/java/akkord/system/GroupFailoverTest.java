@@ -53,13 +53,14 @@ class GroupFailoverTest {
     private static final int READ_MORE_OF_EACH = 50;
     private static final int NAMES_MAX = 100;
 
-    /** Sessions of members of the consumer protocol are short, since one is waited for. */
+    /** Sessions of members of the consumer protocol are short, and so are the pauses between copies of dead letters: both are waited for. */
     private static final String[] SETTINGS = {
         "-Dbroker.group.initial.rebalance.delay.ms=0",
         "-Dbroker.group.consumer.session.timeout.ms=15000",
         "-Dbroker.group.consumer.min.session.timeout.ms=15000",
         "-Dbroker.group.consumer.heartbeat.interval.ms=2000",
-        "-Dbroker.group.consumer.min.heartbeat.interval.ms=2000"
+        "-Dbroker.group.consumer.min.heartbeat.interval.ms=2000",
+        "-Dakkord.share.dead-letters.retry-max=2s"
     };
 
     private static final String MORTAL = "reader-c";
