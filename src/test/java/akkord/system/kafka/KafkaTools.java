@@ -1,12 +1,14 @@
 package akkord.system.kafka;
 
 import akkord.system.Akkord;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Kafka's own command-line tools: the classes that the scripts of its distribution start. */
 public record KafkaTools(String server) {
@@ -14,9 +16,11 @@ public record KafkaTools(String server) {
     private static final String PACKAGE = "org.apache.kafka.tools.";
     private static final int LINE_PARTS = 6;
 
-    /** Of loaded classes: the first tool that runs makes it, and all others start sooner. */
+    /** Of loaded classes: the first tool that runs makes it, and those that begin after its end start sooner. */
     private static final Path ARCHIVE =
             Akkord.home().resolve("src/test/target/clients/kafka-tools-" + Runtime.version() + ".jsa");
+
+    private static final AtomicBoolean ARCHIVE_IS_WANTED = new AtomicBoolean(!Files.exists(ARCHIVE));
 
     Ran topics(String... arguments) {
         return run(PACKAGE + "TopicCommand", arguments);
@@ -34,14 +38,14 @@ public record KafkaTools(String server) {
     Ran transactions(String... arguments) {
         List<String> command = withoutServer(PACKAGE + "TransactionsCommand", "--bootstrap-server", server);
         command.addAll(List.of(arguments));
-        return Ran.of(new ProcessBuilder(command));
+        return ran(command, new byte[0]);
     }
 
     /** As {@link #transactions}. */
     public Ran features(String... arguments) {
         List<String> command = withoutServer(PACKAGE + "FeatureCommand", "--bootstrap-server", server);
         command.addAll(List.of(arguments));
-        return Ran.of(new ProcessBuilder(command));
+        return ran(command, new byte[0]);
     }
 
     /** @param name in Kafka's package of tools */
@@ -54,7 +58,7 @@ public record KafkaTools(String server) {
         List<String> command = command(PACKAGE + "ConsoleProducer", "--topic", topic);
         command.addAll(List.of("--compression-codec", compression, "--reader-property", "parse.key=true"));
         command.addAll(List.of("--reader-property", "parse.headers=true", "--reader-property", "null.marker=NULL"));
-        return Ran.of(new ProcessBuilder(command), (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+        return ran(command, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** @return records after their offsets, as the client programs answer them */
@@ -91,7 +95,7 @@ public record KafkaTools(String server) {
     }
 
     private Ran run(String mainClass, String... arguments) {
-        return Ran.of(new ProcessBuilder(command(mainClass, arguments)));
+        return ran(command(mainClass, arguments), new byte[0]);
     }
 
     private List<String> command(String mainClass, String... arguments) {
@@ -102,13 +106,23 @@ public record KafkaTools(String server) {
 
     /** For tools that ask no node. */
     static Ran offline(String name, String... arguments) {
-        return Ran.of(new ProcessBuilder(withoutServer(PACKAGE + name, arguments)));
+        return ran(withoutServer(PACKAGE + name, arguments), new byte[0]);
+    }
+
+    /** Only one tool writes the archive, and under another name: tools of the other lane must not map half of it. */
+    private static Ran ran(List<String> command, byte[] input) {
+        boolean archives = ARCHIVE_IS_WANTED.getAndSet(false);
+        File draft = new File(ARCHIVE + ".new");
+        if (archives) command.add(1, "-XX:ArchiveClassesAtExit=" + draft);
+        else if (Files.exists(ARCHIVE)) command.add(1, "-XX:SharedArchiveFile=" + ARCHIVE);
+        Ran ran = Ran.of(new ProcessBuilder(command), input);
+        if (archives) ARCHIVE_IS_WANTED.set(!draft.renameTo(ARCHIVE.toFile()));
+        return ran;
     }
 
     private static List<String> withoutServer(String mainClass, String... arguments) {
         List<String> command = new ArrayList<>(List.of(ClientProcess.javaCommand(), "-Xmx128m"));
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.add((Files.exists(ARCHIVE) ? "-XX:SharedArchiveFile=" : "-XX:ArchiveClassesAtExit=") + ARCHIVE);
         // one that does not fit is not used, and what the JVM says of it is none of the tool's output
         command.addAll(List.of("-Xshare:auto", "-Xlog:disable", "-Xlog:all=error:stderr", "-Xlog:cds=off:stderr"));
         command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
