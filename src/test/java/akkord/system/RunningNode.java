@@ -102,6 +102,9 @@ public final class RunningNode implements AutoCloseable {
             ProcessBuilder builder = Akkord.command(command).redirectErrorStream(true);
             builder.command().set(0, checkout.resolve("bin/akkord").toString());
             builder.command().addAll(0, within);
+            // the released build makes its archive of classes at its first start, which takes longer than its few
+            // starts gain
+            if (!checkout.equals(Akkord.home())) builder.environment().put("AKKORD_ARCHIVE", "off");
             // several on one machine must fit beside each other
             if (isOneOfSeveral) builder.environment().put("AKKORD_HEAP", CLUSTERED_HEAP);
             if (loadsCounters()) Akkord.addJvmOptions(builder, counterOptions());
