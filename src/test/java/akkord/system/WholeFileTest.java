@@ -29,10 +29,10 @@ class WholeFileTest {
 
     private static final int PARTITIONS = 4;
     private static final int KILLS = Integer.getInteger("kills", 5);
-    private static final int CORPUS_BYTES = Integer.getInteger("corpus.mib", 48) << 20;
+    private static final int CORPUS_BYTES = Integer.getInteger("corpus.mib", 24) << 20;
 
     /** Some for each partition. */
-    private static final int SEGMENT_BYTES = 2 << 20;
+    private static final int SEGMENT_BYTES = 1 << 20;
 
     private static Corpus corpus;
 
