@@ -104,7 +104,8 @@ final class ReadingMember implements ConsumerRebalanceListener {
     private void commit() {
         try {
             consumer.committed(uncommitted.keySet())
-                    .forEach((partition, kept) -> listener.kept(partition.partition(), kept == null ? -1 : kept.offset()));
+                    .forEach((partition, kept) ->
+                            listener.kept(partition.partition(), kept == null ? -1 : kept.offset()));
             consumer.commitSync(uncommitted);
         } catch (KafkaException again) {
             System.out.println("a commit was refused: " + again);
