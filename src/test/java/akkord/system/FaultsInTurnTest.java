@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * every replica. A follower may lag for longer than is waited for progress, so that nobody is saved by that.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(Order.DEFAULT + 3)
 final class FaultsInTurnTest {
 
     private static final Logger LOG = LoggerFactory.getLogger(FaultsInTurnTest.class);
@@ -345,10 +346,25 @@ final class FaultsInTurnTest {
         });
     }
 
-    /** The leader tells it, and is copied anew from those who have it all. */
+    /** In closed segments and in those that are written, where the node leads and where it follows. */
     @Test
     @Tag("faults")
     @Order(9)
+    void bitsThatFlipOnOneNodeAreFoundAndMendedWhileAllGoOn() throws Exception {
+        RunningNode leader = load.topic.leader();
+        FlippedBits.strike(load, leader, load.topic.ledBy(leader, load.topic.topic));
+        RunningNode follower = load.topic.another(leader);
+        List<Integer> led = load.topic.ledBy(follower, load.topic.topic);
+        FlippedBits.strike(load, follower, load.topic.allBut(led));
+    }
+
+    /**
+     * The leader tells it, and is copied anew from those who have it all. After the other flipped bits, because a replica waits a
+     * minute between two repairs unless its node has started anew.
+     */
+    @Test
+    @Tag("faults")
+    @Order(10)
     void aBitThatFlipsInALeadersLogWhileAllAreDownCostsNothingThatWasAcknowledged() {
         RunningNode leader = load.topic.leader();
         Path log = leader.partitionFolder(load.topic.topic, 0);
@@ -368,21 +384,9 @@ final class FaultsInTurnTest {
         });
     }
 
-    /** In closed segments and in those that are written, where the node leads and where it follows. */
     @Test
     @Tag("faults")
-    @Order(10)
-    void bitsThatFlipOnOneNodeAreFoundAndMendedWhileAllGoOn() throws Exception {
-        RunningNode leader = load.topic.leader();
-        FlippedBits.strike(load, leader, load.topic.ledBy(leader, load.topic.topic));
-        RunningNode follower = load.topic.another(leader);
-        List<Integer> led = load.topic.ledBy(follower, load.topic.topic);
-        FlippedBits.strike(load, follower, load.topic.allBut(led));
-    }
-
-    @Test
-    @Tag("faults")
-    @Order(10)
+    @Order(11)
     void aDiskThatALeaderLosesCostsNothingThatWasAcknowledged() {
         LostDisk.strikeLeader(load, folder);
     }
