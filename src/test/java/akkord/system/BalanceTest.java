@@ -26,6 +26,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** Three nodes under load; a fourth joins, one is drained and leaves, one dies for good. No client sees an error, and no record is lost. */
 @Tag("faults")
+@Order(Order.DEFAULT + 2)
 final class BalanceTest {
     private static final Logger LOG = LoggerFactory.getLogger(BalanceTest.class);
     private static final int PARTITIONS = 12;

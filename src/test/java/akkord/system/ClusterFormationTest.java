@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class ClusterFormationTest {
     Path folder;
 
     @Test
+    @Tag("faults")
     void nodesThatWereToldTheSameListAreOneClusterAndAreAgainAfterAllOfThemWereKilled() {
         List<RunningNode> nodes = IntStream.rangeClosed(1, 3)
                 .mapToObj(id -> RunningNode.of(

@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A node on a disk that fills up, a small file system of its own, which needs root to mount; and one that loses a disk. */
+@Tag("faults")
 @Execution(ExecutionMode.CONCURRENT)
 class DiskFullTest {
 

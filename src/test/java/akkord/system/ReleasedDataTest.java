@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data folders that the released build has written open whole; see {@link ReleasedDataMaker}. */
 @Execution(ExecutionMode.CONCURRENT)
+@Order(1) // builds the release while the other lane has not come to RollingUpgradeTest
 class ReleasedDataTest {
 
     static final Path RESOURCES = Akkord.home().resolve("src/test/resources/released");

@@ -19,10 +19,12 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose journal was damaged, and that has gone for good, is forgotten by the command an operator would use. */
+@Tag("faults")
 final class RemoveNodeTest {
 
     private static final int SECONDS_MAX = 60;

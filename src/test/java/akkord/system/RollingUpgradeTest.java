@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of the released build becomes one of this build, node by node, while clients of both ports work. */
 @Tag("faults")
+@Order(Order.DEFAULT + 1)
 class RollingUpgradeTest {
 
     private static final long PAUSE_NANOS = 5_000_000;

@@ -9,6 +9,7 @@ import akkord.system.kafka.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -53,6 +54,7 @@ class HttpClientsTest {
     }
 
     @Test
+    @Tag("faults")
     void theClientsOfNodeJsReadAndWrite() {
         NODE.create("resumed", 3);
         NODE.create("socket", 1);

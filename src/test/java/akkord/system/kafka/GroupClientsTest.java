@@ -16,6 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -109,6 +110,7 @@ class GroupClientsTest {
     }
 
     @Test
+    @Tag("faults")
     void kafkaJsIsAMemberAndDeletesTheGroup() {
         String topic = "kafkajs-group";
         List<String> expected = withoutKeys(filled(topic, 0));
@@ -126,6 +128,7 @@ class GroupClientsTest {
     }
 
     @Test
+    @Tag("faults")
     void kafkasToolsReadAsAGroupListDescribeResetAndDeleteIt() {
         String topic = "tools-group";
         filled(topic, 0);
@@ -172,6 +175,7 @@ class GroupClientsTest {
     }
 
     @Test
+    @Tag("faults")
     void toolsTellAGroupOfTheConsumerProtocolWithItsEpoch() {
         String topic = "consumer-protocol";
         SHARED.reference().ask("create", topic, PARTITIONS);
@@ -200,6 +204,7 @@ class GroupClientsTest {
     }
 
     @Test
+    @Tag("faults")
     void theConsoleShareConsumerReleasesAndReadsWhatAShareGroupIsNotDoneWith() {
         String topic = "tools-share-group";
         SHARED.reference().ask("create", topic, 1);

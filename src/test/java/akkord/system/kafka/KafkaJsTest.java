@@ -6,6 +6,7 @@ import akkord.system.kafka.client.RecordLine;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * kafkajs: producer, administration, and what its consumer fetches with, which itself knows only groups. It has gzip
  * built in; the other compressions are plug-ins in JavaScript and WebAssembly.
  */
+@Tag("faults")
 @Execution(ExecutionMode.CONCURRENT)
 class KafkaJsTest {
 
