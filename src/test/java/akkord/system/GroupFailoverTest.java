@@ -258,7 +258,13 @@ class GroupFailoverTest {
 
     private static PromiseWriter writer(Promises promises) {
         return new PromiseWriter(
-                "w", servers(), READ_TOPIC, PARTITIONS, promises, WRITER_PAUSE_NANOS, PromiseWriter.ANSWER_MILLIS_MAX);
+                "w",
+                servers(),
+                READ_TOPIC,
+                PARTITIONS,
+                promises,
+                cluster.pauseOfProducers(WRITER_PAUSE_NANOS),
+                PromiseWriter.ANSWER_MILLIS_MAX);
     }
 
     /** Of a group that has the same coordinator, so that one death is outlived by both. */

@@ -6,6 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -29,7 +30,7 @@ final class PromiseWriter implements AutoCloseable {
     private final String name;
     private final String topic;
     private final int partitions;
-    private final long pauseNanos;
+    private final LongSupplier pauseNanos;
     private final Promises promises;
     private final KafkaProducer<byte[], String> producer;
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX);
@@ -42,7 +43,7 @@ final class PromiseWriter implements AutoCloseable {
     private volatile String refusal = "";
 
     /** One that keeps its connection to a node that stands still, and takes whatever that says when it goes on. */
-    static PromiseWriter patient(String name, ReplicatedTopic topic, Promises promises, long pauseNanos) {
+    static PromiseWriter patient(String name, ReplicatedTopic topic, Promises promises, LongSupplier pauseNanos) {
         return new PromiseWriter(
                 name, topic.servers(), topic.topic, topic.partitions, promises, pauseNanos, PATIENCE_MILLIS);
     }
@@ -57,7 +58,7 @@ final class PromiseWriter implements AutoCloseable {
             String topic,
             int partitions,
             Promises promises,
-            long pauseNanos,
+            LongSupplier pauseNanos,
             int answerMillisMax) {
         this.pauseNanos = pauseNanos;
         this.name = name;
@@ -89,7 +90,7 @@ final class PromiseWriter implements AutoCloseable {
             String value = name + ":" + number;
             int partition = (int) (number % partitions);
             producer.send(new ProducerRecord<>(topic, partition, null, value), acknowledged(partition, value));
-            LockSupport.parkNanos(pauseNanos);
+            LockSupport.parkNanos(pauseNanos.getAsLong());
         }
     }
 

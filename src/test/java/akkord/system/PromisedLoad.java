@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +24,7 @@ final class PromisedLoad implements AutoCloseable {
     private final PromiseWriter two;
     private final PromiseReader reader;
     private final List<PromiseWriter> patient = new ArrayList<>();
-    private final long pauseNanos;
+    private final LongSupplier pauseNanos;
     private Set<Integer> removed = Set.of();
 
     /** @param topic is closed with this */
@@ -34,7 +35,7 @@ final class PromisedLoad implements AutoCloseable {
     /** @param pauseNanos of each producer between two records */
     PromisedLoad(ReplicatedTopic topic, long pauseNanos) {
         this.topic = topic;
-        this.pauseNanos = pauseNanos;
+        this.pauseNanos = topic.pauseOfProducers(pauseNanos);
         this.one = writer("a");
         this.two = writer("b");
         this.reader = new PromiseReader(topic.servers(), topic.topic, topic.partitions);

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,6 +68,11 @@ final class ReplicatedTopic implements AutoCloseable {
             if (refused.getCause() instanceof TopicExistsException) return true;
             throw refused;
         }
+    }
+
+    /** See {@link RunningCluster#pauseOfProducers}. */
+    LongSupplier pauseOfProducers(long usualNanos) {
+        return cluster.pauseOfProducers(usualNanos);
     }
 
     String servers() {

@@ -13,7 +13,6 @@ import akkord.sharding.client.ServerRefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -27,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,6 +36,7 @@ final class RunningCluster implements AutoCloseable {
 
     private static final int DEADLINE_SECONDS = 180;
     private static final int PROBE_MILLIS = 100;
+    private static final long PAUSE_BESIDE_A_START_NANOS = 20_000_000;
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
 
     /** Counters come back to a node that has just started within a second or two. */
@@ -44,7 +45,7 @@ final class RunningCluster implements AutoCloseable {
     };
 
     private final Path folder;
-    private final List<RunningNode> nodes = new ArrayList<>();
+    private final List<RunningNode> nodes = new CopyOnWriteArrayList<>();
 
     private RunningCluster(Path folder) {
         this.folder = folder;
@@ -127,6 +128,16 @@ final class RunningCluster implements AutoCloseable {
 
     RunningNode node(int number) {
         return nodes.get(number - 1);
+    }
+
+    /**
+     * Nanoseconds between two records of a producer. Producers go slowly while a node starts, which would otherwise have to share
+     * the cores with them. Faults, and a replica's way back into sync, meet the usual load.
+     */
+    LongSupplier pauseOfProducers(long usualNanos) {
+        return () -> nodes.stream().anyMatch(RunningNode::isStarting)
+                ? Math.max(usualNanos, PAUSE_BESIDE_A_START_NANOS)
+                : usualNanos;
     }
 
     /** The cluster as that node knows it; empty while it does not answer. */

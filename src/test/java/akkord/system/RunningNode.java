@@ -40,7 +40,7 @@ public final class RunningNode implements AutoCloseable {
     private final boolean isOneOfSeveral;
     private Path checkout = Akkord.home();
     private Process process;
-    private CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
     private RunningNode(int nodeId, String host, Path data, List<String> options, boolean isOneOfSeveral) {
         this(nodeId, host, data, options, isOneOfSeveral, List.of());
@@ -148,6 +148,11 @@ public final class RunningNode implements AutoCloseable {
     /** Whether it serves already. */
     boolean isReady() {
         return ready.getNow(false);
+    }
+
+    /** Whether it neither serves yet nor has ended. */
+    boolean isStarting() {
+        return !ready.isDone();
     }
 
     void awaitReady() {
