@@ -40,7 +40,7 @@ public final class RunningNode implements AutoCloseable {
     private final boolean isOneOfSeveral;
     private Path checkout = Akkord.home();
     private Process process;
-    private CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
     private RunningNode(int nodeId, String host, Path data, List<String> options, boolean isOneOfSeveral) {
         this(nodeId, host, data, options, isOneOfSeveral, List.of());
@@ -102,6 +102,9 @@ public final class RunningNode implements AutoCloseable {
             ProcessBuilder builder = Akkord.command(command).redirectErrorStream(true);
             builder.command().set(0, checkout.resolve("bin/akkord").toString());
             builder.command().addAll(0, within);
+            // the released build makes its archive of classes at its first start, which takes longer than its few
+            // starts gain
+            if (!checkout.equals(Akkord.home())) builder.environment().put("AKKORD_ARCHIVE", "off");
             // several on one machine must fit beside each other
             if (isOneOfSeveral) builder.environment().put("AKKORD_HEAP", CLUSTERED_HEAP);
             if (loadsCounters()) Akkord.addJvmOptions(builder, counterOptions());
@@ -145,6 +148,11 @@ public final class RunningNode implements AutoCloseable {
     /** Whether it serves already. */
     boolean isReady() {
         return ready.getNow(false);
+    }
+
+    /** Whether it neither serves yet nor has ended. */
+    boolean isStarting() {
+        return !ready.isDone();
     }
 
     void awaitReady() {
