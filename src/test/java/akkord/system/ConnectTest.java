@@ -28,17 +28,13 @@ final class ConnectTest {
     private static final String TOPIC = "counted";
     private static final Duration WITHIN = Duration.ofSeconds(120);
 
-    /** Coordinators that move while a node is killed are away until their hand-off is given up, by default after a minute. */
-    private static final String[] SETTINGS = {
-        "-Dakka.cluster.sharding.handoff-timeout=10s", "-Dbroker.group.initial.rebalance.delay.ms=0"
-    };
-
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
     @Test
     void aSourceIsCopiedExactlyOnceThoughNodesAndWorkersAreKilled() throws Exception {
-        try (RunningCluster cluster = RunningCluster.start(folder, NODES, SETTINGS)) {
+        try (RunningCluster cluster =
+                RunningCluster.start(folder, NODES, "-Dbroker.group.initial.rebalance.delay.ms=0")) {
             String servers = String.join(
                     ",", cluster.others().stream().map(RunningNode::kafkaServer).toList());
             create(servers);
