@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -103,20 +102,21 @@ class ThreeVotersTest {
     /** Which takes twelve seconds here. */
     @BesideOthers
     void whoeverIsToldThatTheLeaderIsGoneWaitsForNoElection() throws Exception {
-        three("akkord.journal { election-timeout-min = 12 s, election-timeout-max = 13 s }");
-        Node old = cluster.leader();
+        cluster = new JournalCluster(folder);
+        Set<Integer> voters = Set.of(1, 2, 3);
+        // no timeout of these two ends within the test
+        String patient = "akkord.journal { election-timeout-min = 1 h, election-timeout-max = 2 h }";
+        List<Node> others = List.of(cluster.start(2, voters, patient), cluster.start(3, voters, patient));
+        Node old =
+                cluster.start(1, voters, "akkord.journal { election-timeout-min = 4 s, election-timeout-max = 5 s }");
+        for (int id : voters) within(cluster.node(id).started());
+        assertThat(cluster.leader()).isSameAs(old);
         old.write("w", "a", 1, "x");
-        List<Node> others = Stream.of(1, 2, 3)
-                .filter(id -> id != old.id())
-                .map(cluster::node)
-                .toList();
         // so that both are told by a leader that they know
         for (Node other : others) assertThat(other.read("a")).containsExactly("1x");
         cluster.kill(old.id());
-        long elected = System.nanoTime();
         others.forEach(node -> node.journal().nodeIsGone(old.id()));
         assertThat(cluster.leader().id()).isEqualTo(others.get(0).id());
-        assertThat(Duration.ofNanos(System.nanoTime() - elected)).isLessThan(Duration.ofSeconds(10));
         assertThat(others.get(1).write("w", "a", 2, "y").accepted()).isTrue();
     }
 
