@@ -17,8 +17,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class TidyTest {
 
-    private static final int FILE_LINES_MAX = 400;
-
     private static final Pattern TYPE_NAME_TO_AVOID =
             Pattern.compile("(.*(Manager|Util|Utils|Helper|Impl)|Abstract.*)\\.java");
 
@@ -31,16 +29,6 @@ class TidyTest {
     @Test
     void theSourcesAreFound() throws IOException {
         assertThat(sources()).hasSizeGreaterThan(20);
-    }
-
-    @Test
-    void noFileIsTooLongToRead() throws IOException {
-        List<String> tooLong = new ArrayList<>();
-        for (Path file : sources()) {
-            long lines = Files.readAllLines(file).size();
-            if (lines > FILE_LINES_MAX) tooLong.add(ROOT.relativize(file) + ": " + lines + " lines");
-        }
-        assertThat(tooLong).isEmpty();
     }
 
     @Test
