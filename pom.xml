@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>akkord</groupId>
   <artifactId>akkord</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Akkord</name>
   <description>A distributed, partitioned, replicated commit log made of Akka actors</description>
@@ -38,11 +38,11 @@
     <ratis.version>3.3.0</ratis.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.21</logback.version>
-    <jackson.version>2.18.6</jackson.version>
+    <logback.version>1.5.36</logback.version>
+    <jackson.version>2.18.10</jackson.version>
     <re2j.version>1.8</re2j.version>
     <guava.version>33.4.8-jre</guava.version>
-    <lz4.version>1.10.2</lz4.version>
+    <lz4.version>1.11.2</lz4.version>
     <netty.version>4.2.18.Final</netty.version>
     <jose4j.version>0.9.7</jose4j.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -83,6 +83,10 @@
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.clients.version}</version>
+        <exclusions><exclusion><groupId>org.lz4</groupId><artifactId>lz4-java</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe.akka</groupId><artifactId>akka-serialization-jackson_${scala.binary}</artifactId><version>${akka.version}</version>
         <exclusions><exclusion><groupId>org.lz4</groupId><artifactId>lz4-java</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
@@ -159,6 +163,7 @@
             <argLine>-Xmx${test.heap} -Djava.awt.headless=true ${test.jvm.args} ${test.jvm.more}</argLine>
             <groups>${test.tags}</groups>
             <excludedGroups>${test.tags.out}</excludedGroups>
+            <systemPropertyVariables><akkord.tests.left-out>${test.tags.out}</akkord.tests.left-out></systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -203,19 +208,32 @@
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.2</version>
-        <inherited>false</inherited>
+        <dependencies>
+          <dependency><groupId>org.codehaus.mojo</groupId><artifactId>extra-enforcer-rules</artifactId><version>1.11.0</version></dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>tools</id>
+            <inherited>false</inherited>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
                 <requireJavaVersion><version>[17,)</version><message>Akkord builds with JDK 17 or newer.</message></requireJavaVersion>
                 <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+          <!-- in every module -->
+          <execution>
+            <id>banned-libraries</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
                 <bannedDependencies>
                   <searchTransitive>true</searchTransitive>
                   <excludes>
                     <exclude>org.scalatest:*</exclude>
+                    <!-- CVE-2025-12183; at.yawk.lz4 has the same classes, fixed -->
                     <exclude>org.lz4:lz4-java</exclude>
                   </excludes>
                 </bannedDependencies>
@@ -240,7 +258,7 @@
       <activation><jdk>[17,24)</jdk></activation>
       <properties><test.jvm.args/></properties>
     </profile>
-    <!-- what takes long and finds what the others do not: nothing else runs -->
+    <!-- only the tests that take long, or need root or other programs than the JDK -->
     <profile>
       <id>faults</id>
       <properties>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.1.0</version></parent>
+  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.3.0</version></parent>
   <artifactId>akkord-sharding</artifactId>
   <name>Akkord sharding: where it lives, and the node</name>
 
@@ -25,6 +25,47 @@
       <resource><directory>src/main/version</directory><filtering>true</filtering></resource>
     </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>no-class-in-two-jars</id>
+            <phase>prepare-package</phase>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <banDuplicateClasses>
+                  <findAllDuplicates>true</findAllDuplicates>
+                  <scopes><scope>compile</scope><scope>runtime</scope></scopes>
+                  <ignoreClasses>
+                    <!-- shadowed on purpose by akkord-persistence -->
+                    <ignoreClass>org.apache.ratis.util.AtomicFileOutputStream</ignoreClass>
+                    <ignoreClass>org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel</ignoreClass>
+                    <!-- annotations that ratis-thirdparty-misc bundles without relocating them -->
+                    <ignoreClass>android.annotation.*</ignoreClass>
+                    <ignoreClass>org.jspecify.annotations.*</ignoreClass>
+                  </ignoreClasses>
+                </banDuplicateClasses>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <!-- else the libraries of earlier builds would stay on the class path, and get into the packages -->
+          <execution>
+            <id>old-lib</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${project.build.directory}/lib</directory></fileset></filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>

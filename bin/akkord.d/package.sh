@@ -39,7 +39,7 @@ locate_archive() {
   local place build
   place="$(printf '%s\n' "$home" "$jdk" | cksum)"
   # by content: the files of all builds have one date
-  build="$({ cat "$lib"/akkord-{protocol,persistence,actors,sharding}-*.jar "$jdk/release" 2>/dev/null || echo "$version"; echo "$class_path"; } | cksum)"
+  build="$({ cat "$lib"/akkord-*.jar "$jdk/release" 2>/dev/null || echo "$version"; echo "$class_path"; } | cksum)"
   archive="$home/cache/${place%% *}-${build%% *}.jsa"
   if [ -r "$archive" ] || [ -w "$home/cache" ] || { [ ! -e "$home/cache" ] && [ -w "$home" ]; }; then return; fi
   archive="${XDG_CACHE_HOME:-${HOME:-}/.cache}/akkord/${archive##*/}"

@@ -16,15 +16,7 @@
       <directory>../../bin/akkord.d</directory><outputDirectory>bin/akkord.d</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode>
       <lineEnding>lf</lineEnding><excludes><exclude>checkout.sh</exclude></excludes>
     </fileSet>
-    <!-- without the modules of earlier versions, which Maven leaves there -->
-    <fileSet>
-      <directory>../target/lib</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode>
-      <excludes><exclude>akkord-*</exclude></excludes>
-    </fileSet>
-    <fileSet>
-      <directory>../target/lib</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode>
-      <includes><include>akkord-*-${project.version}.jar</include></includes>
-    </fileSet>
+    <fileSet><directory>../target/lib</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode></fileSet>
     <!-- left by `akkord archive`: the classes that a node loads, and the defaults of all libraries -->
     <fileSet><directory>../target/rehearsed</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode></fileSet>
     <fileSet><directory>../client/target/lib</directory><outputDirectory>clients/java</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode></fileSet>
@@ -36,7 +28,7 @@
       <directory>../..</directory><outputDirectory/><fileMode>0644</fileMode><directoryMode>0755</directoryMode>
       <includes>
         <include>README.md</include><include>ARCHITECTURE.md</include><include>CHANGELOG.md</include><include>LICENSE</include><include>NOTICE</include>
-        <include>docs/**</include>
+        <include>CONTRIBUTING.md</include><include>bench/README.md</include><include>docs/**</include>
       </includes>
     </fileSet>
   </fileSets>

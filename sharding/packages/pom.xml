@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.1.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.3.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>akkord-packages</artifactId>
   <packaging>pom</packaging>
   <name>Akkord packages: tar.gz and Debian</name>
@@ -36,6 +36,20 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>debian-changelog</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target><gzip src="${project.basedir}/debian/changelog" destfile="${project.build.directory}/changelog.gz"/></target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
         <version>1.14</version>
@@ -49,8 +63,7 @@
               <attach>false</attach>
               <deb>${project.build.directory}/akkord_${project.version}_all.deb</deb>
               <controlDir>${project.basedir}/debian/control</controlDir>
-              <!-- jars are compressed already -->
-              <compression>none</compression>
+              <compression>gzip</compression>
               <dataSet>
                 <data>
                   <type>directory</type><src>${unpacked}</src><includes>bin/akkord</includes>
@@ -61,14 +74,15 @@
                   <mapper><type>perm</type><prefix>/usr/share/akkord</prefix></mapper>
                 </data>
                 <data>
-                  <type>directory</type><src>${unpacked}</src><includes>*.md, NOTICE, docs/**</includes>
+                  <type>directory</type><src>${unpacked}</src><includes>*.md, NOTICE, bench/README.md, docs/**</includes>
                   <mapper><type>perm</type><prefix>/usr/share/doc/akkord</prefix></mapper>
                 </data>
                 <data>
                   <type>directory</type><src>${unpacked}/conf</src><conffile>true</conffile>
                   <mapper><type>perm</type><prefix>/etc/akkord</prefix></mapper>
                 </data>
-                <data><type>file</type><src>${unpacked}/NOTICE</src><dst>/usr/share/doc/akkord/copyright</dst></data>
+                <data><type>file</type><src>${project.basedir}/debian/copyright</src><dst>/usr/share/doc/akkord/copyright</dst></data>
+                <data><type>file</type><src>${project.build.directory}/changelog.gz</src><dst>/usr/share/doc/akkord/changelog.gz</dst></data>
                 <data><type>file</type><src>${unpacked}/LICENSE</src><dst>/usr/share/doc/akkord/LICENSE</dst></data>
                 <data><type>file</type><src>${project.basedir}/debian/default</src><dst>/etc/default/akkord</dst><conffile>true</conffile></data>
                 <data><type>file</type><src>${project.basedir}/debian/akkord.service</src><dst>/usr/lib/systemd/system/akkord.service</dst></data>
