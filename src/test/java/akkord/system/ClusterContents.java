@@ -36,15 +36,23 @@ final class ClusterContents implements AutoCloseable {
 
     final Admin admin;
     private final String servers;
+    private final Map<String, String> login;
 
     ClusterContents(String servers) {
+        this(servers, Map.of());
+    }
+
+    /** @param login the settings of security for every client */
+    ClusterContents(String servers, Map<String, String> login) {
         this.servers = servers;
+        this.login = login;
         this.admin = Admin.create(settings());
     }
 
     /** @param more names and values in turns */
     private Map<String, Object> settings(String... more) {
         Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", servers));
+        settings.putAll(login);
         for (int at = 0; at < more.length; at += 2) settings.put(more[at], more[at + 1]);
         return settings;
     }

@@ -11,21 +11,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The release that this build must serve beside, and whose data it must open. */
-final class ReleasedBuild {
-
-    private static final String COMMIT = "42dde58df55f3710a178606c8b7d07fc51b133b1";
+/** The releases that this build must serve beside, and whose data it must open. */
+enum ReleasedBuild {
+    FIRST("0.1.0", "42dde58df55f3710a178606c8b7d07fc51b133b1", 1),
+    SECOND("0.2.0", "55d5d40ddd603620fc8b4c02ebcf8df9cfcc0f61", 3);
 
     private static final int BUILD_MINUTES_MAX = 15;
 
-    private ReleasedBuild() {}
+    final String version;
+    final int featureLevel;
+    private final String commit;
 
-    /** A built checkout: the one in {@code -Dakkord.released} or {@code AKKORD_RELEASED}, else one made once in the user's cache. */
-    static synchronized Path home() throws IOException {
-        String given = System.getProperty("akkord.released", System.getenv("AKKORD_RELEASED"));
+    ReleasedBuild(String version, String commit, int featureLevel) {
+        this.version = version;
+        this.commit = commit;
+        this.featureLevel = featureLevel;
+    }
+
+    /** A built checkout: the one in {@code -Dakkord.released.VERSION}, or else one that is built once in the user's cache. */
+    synchronized Path home() throws IOException {
+        String given = System.getProperty("akkord.released." + version);
         if (given != null) return Path.of(given).toAbsolutePath();
         String caches = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
-        Path home = Files.createDirectories(Path.of(caches, "akkord", "released-" + COMMIT));
+        Path home = Files.createDirectories(Path.of(caches, "akkord", "released-" + commit));
         try (FileChannel otherBuilds =
                 FileChannel.open(home.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             otherBuilds.lock();
@@ -34,12 +42,12 @@ final class ReleasedBuild {
         return home;
     }
 
-    private static void build(Path home) throws IOException {
+    private void build(Path home) throws IOException {
         Path sources = home.resolve("sources.tar");
-        Ran exported = run(Akkord.home(), "git", "archive", "--output=" + sources, COMMIT);
+        Ran exported = run(Akkord.home(), "git", "archive", "--output=" + sources, commit);
         assumeTrue(
                 exported.exitCode() == 0,
-                () -> "needs the whole git history, or a build of " + COMMIT + " in AKKORD_RELEASED: "
+                () -> "needs the whole git history, or a build of " + commit + " in -Dakkord.released." + version + ": "
                         + exported.err());
         succeed(home, "tar", "-xf", sources.toString());
         Files.delete(sources);
@@ -48,7 +56,10 @@ final class ReleasedBuild {
         Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*</arg>", ""));
         Path mavensOptions = Path.of(".mvn", "jvm.config");
         Files.copy(Akkord.home().resolve(mavensOptions), home.resolve(mavensOptions), REPLACE_EXISTING);
-        succeed(home, "mvn -q -B package -Dmaven.test.skip -Dspotless.check.skip -pl sharding -am".split(" "));
+        succeed(
+                home,
+                "env AKKORD_ARCHIVE=off mvn -q -B package -Dmaven.test.skip -Dspotless.check.skip -pl sharding -am"
+                        .split(" "));
         Files.createFile(home.resolve(".built"));
     }
 

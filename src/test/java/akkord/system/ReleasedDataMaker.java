@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Writes what {@link ReleasedDataTest} opens: a data folder of the released build, and what that build itself read from it. No test:
+ * Writes what {@link ReleasedDataTest} opens: data folders of the releases, and what each release itself read from them. No test:
  * only {@code src/test/resources/released/make} runs it.
  */
 class ReleasedDataMaker {
@@ -34,20 +34,36 @@ class ReleasedDataMaker {
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
-    void write(String ending, @TempDir Path folder) throws Exception {
-        try (RunningNode node = RunningNode.of(1, folder.resolve("data"), OPTIONS)
-                        .builtIn(ReleasedBuild.home())
+    void writeWithTheFirstRelease(String ending, @TempDir Path folder) throws Exception {
+        write(ReleasedBuild.FIRST, ending, folder, OPTIONS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stopped", "killed"})
+    void writeWithTheSecondRelease(String ending, @TempDir Path folder) throws Exception {
+        write(ReleasedBuild.SECOND, ending, folder, LevelThreeData.withOptions(OPTIONS));
+    }
+
+    private static void write(ReleasedBuild release, String ending, Path folder, String... options) throws Exception {
+        Path resources = Files.createDirectories(ReleasedDataTest.resources(release));
+        try (RunningNode node = RunningNode.of(1, folder.resolve("data"), options)
+                        .builtIn(release.home())
                         .restart();
                 ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
-            new SampleData(cluster, "").write();
+            SampleData sample = new SampleData(cluster, "");
+            sample.write();
             for (String protocol : List.of("classic", "consumer")) leaveAMember(cluster, protocol);
+            if (release == ReleasedBuild.SECOND) {
+                sample.awaitCompaction();
+                new LevelThreeData(cluster).write();
+            }
             if (ending.equals("killed")) node.kill9();
             else node.stop();
             forgetTheMachine(node.data());
-            pack(node.data(), ReleasedDataTest.RESOURCES.resolve(ending + ".zip"));
+            pack(node.data(), resources.resolve(ending + ".zip"));
             // read after a start: a killed 0.1.0 forgets that records were deleted inside a segment
             node.restart();
-            Files.write(ReleasedDataTest.RESOURCES.resolve(ending + ".txt"), cluster.all());
+            Files.write(resources.resolve(ending + ".txt"), cluster.all());
         }
     }
 

@@ -1,6 +1,8 @@
 package akkord.system;
 
 import static akkord.system.ClusterContents.PATIENCE;
+import static akkord.system.ReleasedBuild.FIRST;
+import static akkord.system.ReleasedBuild.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,19 +16,17 @@ import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data folders that the released build has written open whole; see {@link ReleasedDataMaker}. */
+/** Data folders that the releases have written open whole; see {@link ReleasedDataMaker}. */
 @Execution(ExecutionMode.CONCURRENT)
-@Order(1) // builds the release while the other lane has not come to RollingUpgradeTest
+@Order(1) // builds the releases while the other lane has not come to RollingUpgradeTest
 class ReleasedDataTest {
-
-    static final Path RESOURCES = Akkord.home().resolve("src/test/resources/released");
 
     /** The folders grow older, and their groups must not expire. */
     private static final String KEEP_OFFSETS = "-Dbroker.offsets.retention.minutes=" + Integer.MAX_VALUE;
@@ -42,9 +42,9 @@ class ReleasedDataTest {
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
     void everythingIsThereAndNewerFormsWaitForTheUpgrade(String ending) throws Exception {
-        try (RunningNode node = RunningNode.start(unpacked(ending), OPTIONS);
+        try (RunningNode node = RunningNode.start(unpacked(FIRST, ending), OPTIONS);
                 ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
-            assertThat(cluster.all()).containsExactlyElementsOf(Files.readAllLines(RESOURCES.resolve(ending + ".txt")));
+            assertThat(cluster.all()).containsExactlyElementsOf(contents(FIRST, ending));
             assertThat(new SampleData(cluster, "").work(job -> AcknowledgeType.ACCEPT))
                     .isEqualTo(SampleData.JOBS_LEFT);
             byte[] line = "more\n".getBytes(UTF_8);
@@ -65,16 +65,33 @@ class ReleasedDataTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"stopped", "killed"})
+    void transactionsCompactedLogsUsersAndAclsOfTheSecondReleaseAreThere(String ending) throws Exception {
+        try (RunningNode node = RunningNode.start(unpacked(SECOND, ending), options(SECOND));
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            assertThat(cluster.all()).containsExactlyElementsOf(contents(SECOND, ending));
+            assertThat(new SampleData(cluster, "").work(job -> AcknowledgeType.ACCEPT))
+                    .isEqualTo(SampleData.JOBS_LEFT);
+
+            assertThat(node.run("cluster", "upgrade").succeeded().out()).contains("went from feature level 3");
+
+            new LevelThreeData(cluster).checkAndContinue();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
     @Tag("faults")
-    void theReleasedBuildOpensWhatThisOneHasAddedBeforeTheUpgrade() throws Exception {
-        Path released = ReleasedBuild.home();
-        try (RunningNode node = RunningNode.of(1, unpacked("stopped"), OPTIONS)
+    void aReleaseOpensWhatThisBuildHasAddedBeforeTheUpgrade(ReleasedBuild release) throws Exception {
+        Path released = release.home();
+        try (RunningNode node = RunningNode.of(1, unpacked(release, "stopped"), options(release))
                         .begin("-Dakkord.journal.forget-interval=100ms", "-Dakkord.snapshot-store.part-bytes=1KiB");
                 ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
             node.awaitReady();
             SampleData added = new SampleData(cluster, "-added");
             added.write();
+            if (release == SECOND) added.awaitCompaction();
             List<String> before = cluster.all();
 
             node.stop().builtIn(released).restart();
@@ -84,9 +101,22 @@ class ReleasedDataTest {
         }
     }
 
-    private Path unpacked(String ending) throws IOException {
+    static Path resources(ReleasedBuild release) {
+        return Akkord.home().resolve("src/test/resources/released").resolve(release.version);
+    }
+
+    private static String[] options(ReleasedBuild release) {
+        return release == FIRST ? OPTIONS : LevelThreeData.withOptions(OPTIONS);
+    }
+
+    private static List<String> contents(ReleasedBuild release, String ending) throws IOException {
+        return Files.readAllLines(resources(release).resolve(ending + ".txt"));
+    }
+
+    private Path unpacked(ReleasedBuild release, String ending) throws IOException {
         Path data = folder.resolve("data");
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(RESOURCES.resolve(ending + ".zip")))) {
+        try (ZipInputStream zip =
+                new ZipInputStream(Files.newInputStream(resources(release).resolve(ending + ".zip")))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = data.resolve(entry.getName());
                 Files.createDirectories(file.getParent());

@@ -12,45 +12,52 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A cluster of the released build becomes one of this build, node by node, while clients of both ports work. */
+/** A cluster of a release becomes one of this build, node by node, while clients of both ports work. */
 @Tag("faults")
 @Order(Order.DEFAULT + 1)
 class RollingUpgradeTest {
 
     private static final long PAUSE_NANOS = 5_000_000;
 
+    private static final String NO_DELAY = "-Dbroker.group.initial.rebalance.delay.ms=0";
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
     private final List<String> read = new ArrayList<>();
 
-    @Test
-    void nothingIsLostWhileNodesGoForwardAndOneGoesBack() throws Exception {
-        Path released = ReleasedBuild.home();
-        try (RunningCluster cluster =
-                        RunningCluster.builtIn(released, folder, 3, "-Dbroker.group.initial.rebalance.delay.ms=0");
+    @ParameterizedTest
+    @EnumSource
+    void nothingIsLostWhileNodesGoForwardAndOneGoesBack(ReleasedBuild release) throws Exception {
+        Path released = release.home();
+        boolean atLevelThree = release == ReleasedBuild.SECOND;
+        String[] options = atLevelThree ? LevelThreeData.withOptions(NO_DELAY) : new String[] {NO_DELAY};
+        try (RunningCluster cluster = RunningCluster.builtIn(released, folder, 3, options);
                 PromisedLoad load = new PromisedLoad(new ReplicatedTopic(cluster, 3, 3, 2), PAUSE_NANOS);
                 ClusterContents contents = new ClusterContents(load.topic.servers())) {
             RunningNode first = cluster.node(1);
             RunningNode second = cluster.node(2);
             contents.create("lines", 3, Map.of());
-            first.run("cluster", "upgrade").refused("newer version");
+            if (atLevelThree) new LevelThreeData(contents).write();
+            else first.run("cluster", "upgrade").refused("newer version");
 
             for (RunningNode node : cluster.others()) replace(node, Akkord.home(), load, contents);
-            awaitUpgradable(first);
+            awaitUpgradable(first, release);
             replace(second, released, load, contents);
             first.run("cluster", "upgrade").refused("is not known to node");
             replace(second, Akkord.home(), load, contents);
-            awaitUpgradable(first);
+            awaitUpgradable(first, release);
 
             upgradeWithKafkasTool(first);
+            if (atLevelThree) new LevelThreeData(contents).checkAndContinue();
             new BackedUpTransactions(first, contents).areWholeAndInStepWithTheirGroup(folder.resolve("backups"), 1);
             isRefused(
-                    RunningNode.of(4, folder.resolve("node-4"))
+                    RunningNode.of(4, folder.resolve("node-4"), options)
                             .builtIn(released)
                             .begin("--join", first.clusterAddress()),
                     "start it with a newer version");
@@ -90,10 +97,12 @@ class RollingUpgradeTest {
     }
 
     /** Nodes that registered with a controller of the released build tell the next one what they know. */
-    private static void awaitUpgradable(RunningNode at) {
+    private static void awaitUpgradable(RunningNode at, ReleasedBuild from) {
         RunningCluster.await(
                 "all nodes to know the newest level",
-                () -> at.run("cluster", "upgrade", "--dry-run").out().contains("can go from feature level 1"),
+                () -> at.run("cluster", "upgrade", "--dry-run")
+                        .out()
+                        .contains("can go from feature level " + from.featureLevel),
                 at);
     }
 

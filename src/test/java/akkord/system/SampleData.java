@@ -73,6 +73,14 @@ final class SampleData {
         queue();
     }
 
+    /** From feature level 2 on: waits until one value of each key is left in the closed segments, beside the active ones. */
+    void awaitCompaction() {
+        Eventually.holds(
+                "the log is compacted",
+                PATIENCE,
+                () -> cluster.values("latest" + suffix).size() == 8);
+    }
+
     private void topic(String name, String codec, Map<String, String> config) throws Exception {
         cluster.create(name + suffix, 2, config);
         try (KafkaProducer<String, String> producer =
