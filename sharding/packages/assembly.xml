@@ -10,6 +10,10 @@
     <file><source>../../application.conf</source><outputDirectory>conf</outputDirectory><fileMode>0644</fileMode></file>
     <file><source>../target/akkord-sharding-${project.version}.jar</source><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></file>
     <file><source>../client/target/akkord-client-${project.version}.jar</source><outputDirectory>clients/java</outputDirectory><fileMode>0644</fileMode></file>
+    <file>
+      <source>../client/target/.flattened-pom.xml</source><destName>pom.xml</destName>
+      <outputDirectory>clients/java</outputDirectory><fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

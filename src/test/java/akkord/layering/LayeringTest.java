@@ -120,9 +120,21 @@ class LayeringTest {
 
     @Test
     void theDoorsReachTheInsideThroughTheProtocolOnly() {
+        classes()
+                .that()
+                .resideInAPackage("akkord.protocol.door..")
+                .should()
+                .onlyDependOnClassesThat(JavaClass.Predicates.resideInAPackage("akkord.protocol..")
+                        .or(JavaClass.Predicates.resideOutsideOfPackages(
+                                "akkord..", "akka.cluster..", "akka.persistence..")))
+                .check(OURS);
+    }
+
+    @Test
+    void onlyTheNodeKnowsTheDoors() {
         noClasses()
                 .that()
-                .resideInAPackage("akkord.actors..")
+                .resideOutsideOfPackages("akkord.protocol.door..", "akkord.sharding..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("akkord.protocol.door..")

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,26 @@ class TidyTest {
 
     private static final Pattern LEFT_FOR_LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
 
-    private static final Pattern SLEEP = Pattern.compile("Thread\\.sl" + "eep\\(|@Dis" + "abled");
+    private static final Pattern SLEEP = Pattern.compile("\\b[A-Z]\\w*(\\.|::)sleep|\\bpark(Nanos|Until)\\b");
+
+    private static final Pattern DISABLED = Pattern.compile("@Dis" + "abled");
+
+    /** The files that may sleep, and why. */
+    private static final Map<String, String> MAY_SLEEP = Map.ofEntries(
+            Map.entry("NodeStart.java", "waits for the ports of its own previous attempt, before there is a scheduler"),
+            Map.entry("RehearseCommand.java", "polls while the build makes the archive of classes"),
+            Map.entry("HandOverRehearsal.java", "polls while the build makes the archive of classes"),
+            Map.entry("ReplicatedJournal.java", "waits between attempts to reopen, on a thread of its own"),
+            Map.entry("DiskRate.java", "limits the rate of background threads"),
+            Map.entry("SpareTime.java", "limits the CPU share of background threads"),
+            Map.entry("Failover.java", "is part of the blocking client"),
+            Map.entry("Retries.java", "is part of a blocking command"),
+            Map.entry("ConsistentCut.java", "is part of a blocking command"),
+            Map.entry("Eventually.java", "polls a test's condition"),
+            Map.entry("JournalCluster.java", "polls a test's condition"),
+            Map.entry("RunningCluster.java", "polls a test's condition"),
+            Map.entry("Pause.java", "is the length of a fault or the pace of a load"),
+            Map.entry("CountingTask.java", "paces a connector that runs in Kafka Connect's JVM"));
 
     private static final Path ROOT = root();
 
@@ -39,21 +59,28 @@ class TidyTest {
     }
 
     @Test
-    void nothingIsLeftForLaterAndNothingSleeps() throws IOException {
+    void nothingIsLeftForLater() throws IOException {
         List<String> found = new ArrayList<>();
         for (Path file : sources()) {
             String text = Files.readString(file);
-            if (LEFT_FOR_LATER.matcher(text).find() || SLEEP.matcher(text).find())
+            if (LEFT_FOR_LATER.matcher(text).find() || DISABLED.matcher(text).find())
                 found.add(ROOT.relativize(file).toString());
         }
         assertThat(found).isEmpty();
     }
 
+    @Test
+    void onlyTheListedFilesSleep() throws IOException {
+        List<String> sleeping = new ArrayList<>();
+        for (Path file : sources())
+            if (SLEEP.matcher(Files.readString(file)).find())
+                sleeping.add(file.getFileName().toString());
+        assertThat(sleeping).containsExactlyInAnyOrderElementsOf(MAY_SLEEP.keySet());
+    }
+
     private static List<Path> sources() throws IOException {
         List<Path> found = new ArrayList<>();
-        for (String folder : new String[] {
-            "protocol/src", "persistence/src", "actors/src", "sharding/src", "sharding/client/src", "src/test"
-        }) {
+        for (String folder : List.of("protocol", "persistence", "actors", "sharding", "src/test")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
                 files.filter(file -> file.toString().endsWith(".java"))
                         .filter(file -> !file.toString().contains("/target/"))

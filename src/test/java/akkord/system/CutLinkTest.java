@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -123,6 +122,6 @@ final class CutLinkTest {
 
     /** How long the fault lasts: part of the fault, nothing is waited for. */
     private static void last(Duration time) {
-        LockSupport.parkNanos(time.toNanos());
+        Pause.of(time);
     }
 }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -124,8 +123,7 @@ final class ExactlyOnceTest {
     }
 
     private void rest(int millisMin, int millisMax) {
-        LockSupport.parkNanos(Duration.ofMillis(millisMin + random.nextInt(millisMax - millisMin))
-                .toNanos());
+        Pause.of(Duration.ofMillis(millisMin + random.nextInt(millisMax - millisMin)));
     }
 
     private void compare(ReplicatedTopic topic) {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -322,7 +321,7 @@ final class FaultsInTurnTest {
         }
         if (crash == Crash.KILL) victim.kill9();
         else victim.stop();
-        LockSupport.parkNanos(lasting.toNanos());
+        Pause.of(lasting);
         victim.restart();
     }
 

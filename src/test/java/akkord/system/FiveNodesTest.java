@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,7 +138,7 @@ final class FiveNodesTest {
         LOG.info("{} for {} ms", victims, restMillis);
         return load.strike(victims.toString(), () -> {
             victims.forEach(victim -> begin(lan, victim));
-            LockSupport.parkNanos(Duration.ofMillis(restMillis).toNanos());
+            Pause.of(Duration.ofMillis(restMillis));
             lan.heal();
             victims.forEach(this::end);
         });
@@ -153,7 +152,7 @@ final class FiveNodesTest {
         load.awaitProgress(PROGRESS);
         return load.strike(damage + " of node " + node.nodeId(), () -> {
             node.kill9();
-            LockSupport.parkNanos(Duration.ofMillis(restMillis).toNanos());
+            Pause.of(Duration.ofMillis(restMillis));
             switch (damage) {
                 case LOST_PAGE_CACHE -> {
                     NodeFiles.losePageCache(node);
@@ -201,11 +200,11 @@ final class FiveNodesTest {
         LOG.info("{} for {} ms", what, restMillis);
         return load.strike(what, () -> {
             replicas.subList(2, replicas.size()).forEach(behind -> lan.cutBothWays(leader.nodeId(), behind));
-            LockSupport.parkNanos(AHEAD.toNanos());
+            Pause.of(AHEAD);
             leader.kill9();
             beside.kill9();
             lan.heal();
-            LockSupport.parkNanos(Duration.ofMillis(restMillis).toNanos());
+            Pause.of(Duration.ofMillis(restMillis));
             leader.begin();
             beside.begin();
         });

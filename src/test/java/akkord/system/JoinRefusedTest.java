@@ -36,6 +36,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -156,6 +157,7 @@ final class JoinRefusedTest {
     }
 
     @Test
+    @Tag("faults")
     void aNodeWithAFullDiskIsRefused() {
         RunningNode one = cluster.node(1);
         Path data = folder.resolve("full");

@@ -13,8 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -26,12 +29,15 @@ class PackagesTest {
 
     private static final Path PACKAGES = Akkord.home().resolve("sharding/packages");
     private static final String NAME = "akkord-" + Version.TEXT;
+    private static final Path UNPACKED =
+            PACKAGES.resolve("target").resolve(NAME).resolve(NAME);
     private static final Duration AT_MOST = Duration.ofMinutes(4);
 
     @TempDir
     Path folder;
 
     @Test
+    @Tag("faults")
     void theTarRunsReadOnlyAsAnyUserThroughLinksInAPathWithSpaces() throws Exception {
         unpack("my programs", "akkord.node-id = 5");
         Process node = start();
@@ -87,6 +93,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("faults")
     void theDebianPackageHasTheCommandTheServiceAndSettingsThatOutliveAnUpgrade() throws IOException {
         String deb =
                 PACKAGES.resolve("target/akkord_" + Version.TEXT + "_all.deb").toString();
@@ -108,6 +115,60 @@ class PackagesTest {
                 .hasSameTextualContentAs(PACKAGES.resolve("debian/control/postinst"));
         assertThat(run("dpkg-deb", "--contents", deb).lines())
                 .allMatch(line -> line.matches("(l.{9}|.rw.r-.r-.) root/root .*"));
+    }
+
+    @Test
+    @Tag("faults")
+    void lintianFindsNoErrorInTheDebianPackage() {
+        Debian.needs("lintian", "/usr/bin/lintian");
+        String deb =
+                PACKAGES.resolve("target/akkord_" + Version.TEXT + "_all.deb").toString();
+
+        assertThat(run("lintian", "--fail-on=error", deb).lines()).noneMatch(line -> line.startsWith("E:"));
+    }
+
+    @Test
+    void everyLinkInTheDocsOfTheTarLeadsToAFileInIt() throws IOException {
+        Pattern code = Pattern.compile("```.*?```", Pattern.DOTALL);
+        Pattern link = Pattern.compile("]\\((?!https?:)([^)#]+)");
+        List<Path> targets = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(UNPACKED)) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList())
+                link.matcher(code.matcher(Files.readString(page)).replaceAll(""))
+                        .results()
+                        .forEach(found ->
+                                targets.add(page.resolveSibling(found.group(1)).normalize()));
+        }
+
+        assertThat(targets)
+                .isNotEmpty()
+                .allSatisfy(target -> assertThat(target).exists().startsWithRaw(UNPACKED));
+    }
+
+    @Test
+    void thePomInTheClientsJarStandsAlone() throws IOException {
+        Path client = UNPACKED.resolve("clients/java/akkord-client-" + Version.TEXT + ".jar");
+        try (JarFile jar = new JarFile(client.toFile())) {
+            assertThat(jar.getInputStream(jar.getEntry("META-INF/maven/akkord/akkord-client/pom.xml")))
+                    .asString(UTF_8)
+                    .contains("grpc-netty-shaded")
+                    .doesNotContain("<parent>", "${")
+                    .isEqualTo(Files.readString(client.resolveSibling("pom.xml")));
+        }
+    }
+
+    @Test
+    void theOnlyLz4IsTheFixedOne() {
+        assertThat(UNPACKED.resolve("lib").toFile().list())
+                .filteredOn(name -> name.startsWith("lz4"))
+                .singleElement()
+                .isNotEqualTo("lz4-java-1.8.0.jar");
+    }
+
+    @Test
+    void theChangelogOfTheDebianPackageIsOfThisVersion() {
+        assertThat(PACKAGES.resolve("debian/changelog")).content().startsWith("akkord (" + Version.TEXT + ")");
     }
 
     @Test

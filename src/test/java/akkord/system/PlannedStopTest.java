@@ -15,7 +15,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +23,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * New idempotent producers, of librdkafka and Java, meet a leader that stops: each has several batches under way, of which
  * the first are refused. On one topic, batches wait to be recompressed.
  */
+@Tag("faults")
 class PlannedStopTest {
 
     private static final String KCAT = "/usr/bin/kcat";
@@ -68,7 +69,7 @@ class PlannedStopTest {
             cluster.node(1).terminate();
             int next = awaitAnotherLeader(admin);
             RunningCluster.signal(cluster.node(next), "STOP");
-            LockSupport.parkNanos(STALL_NANOS);
+            Pause.ofNanos(STALL_NANOS);
             RunningCluster.signal(cluster.node(next), "CONT");
             assertThat(cluster.node(1).awaitExitCode()).isZero();
             awaitProducers(working.size());
@@ -139,7 +140,7 @@ class PlannedStopTest {
             for (int i = 0; i < RECORDS; i++) {
                 records.write(value(name, i) + "\n");
                 records.flush();
-                LockSupport.parkNanos(BETWEEN_RECORDS_NANOS);
+                Pause.ofNanos(BETWEEN_RECORDS_NANOS);
             }
         }
         assertThat(kcat.waitFor()).isZero();

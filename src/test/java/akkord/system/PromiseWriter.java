@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -90,7 +89,7 @@ final class PromiseWriter implements AutoCloseable {
             String value = name + ":" + number;
             int partition = (int) (number % partitions);
             producer.send(new ProducerRecord<>(topic, partition, null, value), acknowledged(partition, value));
-            LockSupport.parkNanos(pauseNanos.getAsLong());
+            Pause.ofNanos(pauseNanos.getAsLong());
         }
     }
 

@@ -24,7 +24,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -230,7 +229,7 @@ final class RunningCluster implements AutoCloseable {
     /** How long it lasts is part of the fault: nothing is waited for. */
     static void freeze(RunningNode node, Duration atLeast) {
         signal(node, "STOP");
-        LockSupport.parkNanos(atLeast.toNanos());
+        Pause.of(atLeast);
     }
 
     /** Lets the operating system stop or continue it: {@code STOP}, {@code CONT}. */

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The gRPC port of one node with SASL_SSL and ACLs, by the command line and by {@link AkkordClient}. */
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("SecuredGrpcTest")
+@Tag("faults")
 class SecuredGrpcTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int CONNECTIONS_MAX = 40;
@@ -120,7 +121,6 @@ class SecuredGrpcTest {
     }
 
     @Test
-    @Tag("faults")
     void whatTheCommandsChangeKafkasAdminClientSees() throws Exception {
         asAdmin("secret-of-älice\n", "user add alice").succeeded();
         asAdmin("", "acl allow alice describe,describe_configs --cluster --transactional-id pay-*")

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ class ClientExamplesTest {
     }
 
     @Test
+    @Tag("faults")
     void theGeneratedClientForNodeJsWritesAndReadsInAGroup() throws IOException {
         Debian.needs("protobuf-compiler", "/usr/bin/protoc");
         Path project = NodePackages.installed("generated");
@@ -74,6 +76,7 @@ class ClientExamplesTest {
     }
 
     @Test
+    @Tag("faults")
     void theGeneratedClientForPythonWritesInATransactionAndReadsAQueue() throws IOException {
         Debian.needs("protobuf-compiler-grpc", "/usr/bin/protoc", "/usr/bin/grpc_python_plugin");
         Debian.needs("python3-grpcio", "/usr/lib/python3/dist-packages/grpc");

@@ -30,6 +30,7 @@ class HttpClientsTest {
 
     /** Lines behind {@code $} and indented ones are run; the others must be printed, with anything in the place of an ellipsis. */
     @Test
+    @Tag("faults")
     void theExamplesOfThePagePrintWhatItShows() throws IOException {
         Debian.needs("curl", "/usr/bin/curl");
         String page = Files.readString(Akkord.home().resolve("docs/http.md"))
@@ -54,6 +55,7 @@ class HttpClientsTest {
     }
 
     @Test
+    @Tag("faults")
     void curlIsServedWhenItOffersTheUpgradeToHttp2() {
         Debian.needs("curl", "/usr/bin/curl");
         NODE.create("offered", 1);

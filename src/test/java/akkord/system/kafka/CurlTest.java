@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** curl, which stands for every browser: its exit code tells whether the connection has ended cleanly. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("faults")
 class CurlTest {
 
     private static final String PROGRAM = "/usr/bin/curl";

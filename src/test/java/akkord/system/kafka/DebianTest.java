@@ -3,9 +3,11 @@ package akkord.system.kafka;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A machine without what a test needs is told so. */
+@Tag("faults")
 class DebianTest {
 
     @Test

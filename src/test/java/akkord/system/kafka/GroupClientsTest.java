@@ -71,6 +71,7 @@ class GroupClientsTest {
     }
 
     @Test
+    @Tag("faults")
     void kcatIsAMember() {
         String topic = "kcat-group";
         filled(topic, 0);
@@ -91,6 +92,7 @@ class GroupClientsTest {
     }
 
     @Test
+    @Tag("faults")
     void kafkaPythonIsAMemberAndShowsTheGroup() {
         String topic = "python-group";
         List<String> expected = withoutKeys(filled(topic, 0));

@@ -6,6 +6,7 @@ import akkord.system.Akkord;
 import akkord.system.kafka.client.RecordLine;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** kafka-python as Debian packages it: producer, consumer with its own partitions, administration. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("faults")
 class KafkaPythonTest {
 
     private static final List<String> COMPRESSIONS = SharedNode.COMPRESSIONS;

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** kcat, and with it librdkafka. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("faults")
 class KcatTest {
 
     private static final List<String> COMPRESSIONS = SharedNode.COMPRESSIONS;

@@ -31,6 +31,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** One node as Prometheus, a client of JMX and a browser see it. A group has read four of ten records, which are an hour old. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("faults")
 class NodeInSightTest {
 
     private static final Duration AT_MOST = Duration.ofMinutes(2);

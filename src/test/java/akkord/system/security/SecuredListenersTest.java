@@ -44,6 +44,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** One node with a listener of every kind, and who comes in there. */
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("the node with secured listeners")
+@Tag("faults")
 class SecuredListenersTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
