@@ -50,7 +50,7 @@ final class BrokerNetworkKeys {
                             "Size of a socket's receive buffer in bytes; -1 is the system's default.")
                     .atLeast(-1)
                     .inEffect(),
-            key("socket.listen.backlog.size", INT, "50", "Connections the system queues before they are accepted.")
+            key("socket.listen.backlog.size", INT, "1024", "Connections the system queues before they are accepted.")
                     .atLeast(1)
                     .inEffect(),
             key(

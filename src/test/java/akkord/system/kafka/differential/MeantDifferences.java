@@ -39,6 +39,10 @@ final class MeantDifferences {
                     ALL_OF_A_NODE,
                     ".*/configs\\[(super\\.users|allow\\.everyone\\.if\\.no\\.acl\\.found)\\].*",
                     "Kafka leaves these to its authorizer"),
+            new Meant(
+                    ALL_OF_A_NODE,
+                    ".*/configs\\[socket\\.listen\\.backlog\\.size\\]/value",
+                    "with Kafka's 50, clients that connect at once wait a second each"),
             new Meant("log folders", ".*/partitionSize", "records that were deleted take no space any more"),
             new Meant(
                     ANY,

@@ -24,10 +24,6 @@ import org.jspecify.annotations.Nullable;
 public record KafkaDoorSettings(
         Transport transport, ListenerSettings listener, int workers, int workersWaitingMax, Duration topicWaitMax) {
 
-    private static final String BACKLOG = "socket.listen.backlog.size";
-
-    private static final int BACKLOG_DEFAULT = 1024;
-
     /**
      * @param own the block {@code akkord.kafka}
      * @param broker what the node was started with
@@ -45,7 +41,7 @@ public record KafkaDoorSettings(
                 Duration.ofMillis(broker.number("connections.max.idle.ms")));
         ListenerSettings listener = new ListenerSettings(
                 own.getInt("event-loops"),
-                backlog(broker),
+                broker.integer("socket.listen.backlog.size"),
                 broker.integer("socket.send.buffer.bytes"),
                 broker.integer("socket.receive.buffer.bytes"),
                 () -> counts(now.get()),
@@ -60,11 +56,6 @@ public record KafkaDoorSettings(
                 own.getInt("workers"),
                 own.getInt("workers-waiting-max"),
                 own.getDuration("topic-wait-max"));
-    }
-
-    /** Kafka's default of 50 makes a crowd of clients wait a second each: the system drops who finds the queue full. */
-    private static int backlog(BrokerSettings broker) {
-        return broker.isSet(BACKLOG) ? broker.integer(BACKLOG) : BACKLOG_DEFAULT;
     }
 
     private static ConnectionCounts counts(BrokerSettings broker) {
