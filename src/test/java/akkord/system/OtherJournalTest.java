@@ -24,7 +24,7 @@ class OtherJournalTest {
     private static final String H2 = """
             akka-persistence-jdbc.shared-databases.slick {
               profile = "slick.jdbc.H2Profile$"
-              db.url = "jdbc:h2:%s;DATABASE_TO_UPPER=false;DB_CLOSE_ON_EXIT=false;INIT=RUNSCRIPT FROM 'classpath:schema/h2/h2-create-schema.sql'"
+              db.url = "%s"
               db.driver = org.h2.Driver
             }
             broker.group.initial.rebalance.delay.ms = 0
@@ -35,8 +35,10 @@ class OtherJournalTest {
 
     @Test
     void topicsAndOffsetsInADatabaseOutliveARestart() throws IOException {
-        Path settings = Files.writeString(
-                folder.resolve("application.conf"), recipe() + H2.formatted(folder.resolve("database")));
+        String url = "jdbc:h2:" + folder.resolve("database")
+                + ";DATABASE_TO_UPPER=false;DB_CLOSE_ON_EXIT=false;WRITE_DELAY=0";
+        createTables(url);
+        Path settings = Files.writeString(folder.resolve("application.conf"), recipe() + H2.formatted(url));
         try (RunningNode node = RunningNode.of(1, folder.resolve("data"), "--config=" + settings)
                 .builtIn(packageWithJdbc())
                 .restart()) {
@@ -49,6 +51,25 @@ class OtherJournalTest {
             assertThat(nextOfTheGroup(node)).isEqualTo("two\n");
             assertThat(node.data().resolve("journal")).doesNotExist();
         }
+    }
+
+    private static void createTables(String url) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String libraries = ConnectWorker.installed("jdbc-journal").resolve("*").toString();
+        ProcessBuilder script = new ProcessBuilder(
+                java,
+                "-cp",
+                libraries,
+                "org.h2.tools.RunScript",
+                "-url",
+                url,
+                "-user",
+                "akkord",
+                "-password",
+                "secret",
+                "-script",
+                "classpath:schema/h2/h2-create-schema.sql");
+        Akkord.run(new byte[0], script).succeeded();
     }
 
     private static String nextOfTheGroup(RunningNode node) {
