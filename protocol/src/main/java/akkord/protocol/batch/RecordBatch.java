@@ -204,6 +204,21 @@ public final class RecordBatch {
         buffer.putLong(at + BASE_TIMESTAMP, horizonMillis);
     }
 
+    /** Clears the delete-horizon attribute and updates the checksum. The records keep their timestamps. */
+    public static void clearDeleteHorizon(ByteBuffer buffer, int at) {
+        clearAttribute(buffer, at, DELETE_HORIZON);
+    }
+
+    /** Clears the transactional attribute and updates the checksum. Producer id, epoch and sequence stay. */
+    public static void clearTransactional(ByteBuffer buffer, int at) {
+        clearAttribute(buffer, at, TRANSACTIONAL);
+    }
+
+    private static void clearAttribute(ByteBuffer buffer, int at, int attribute) {
+        buffer.putShort(at + ATTRIBUTES, (short) (attributes(buffer, at) & ~attribute));
+        buffer.putInt(at + CRC, computeCrc(buffer, at));
+    }
+
     private static int computeCrc(ByteBuffer buffer, int at) {
         CRC32C crc = new CRC32C();
         crc.update(buffer.duplicate().limit(at + sizeInBytes(buffer, at)).position(at + ATTRIBUTES));

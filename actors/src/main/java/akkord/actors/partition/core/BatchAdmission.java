@@ -76,6 +76,8 @@ public final class BatchAdmission {
         while (at < bytes.limit()) {
             RecordBatch.setBaseOffset(bytes, at, offset);
             RecordBatch.setPartitionLeaderEpoch(bytes, at, leaderEpoch);
+            // Only compaction may set it: it would take the producer's base timestamp for the tombstones' expiry.
+            if (RecordBatch.hasDeleteHorizon(bytes, at)) RecordBatch.clearDeleteHorizon(bytes, at);
             if (stampsAppendTime()) RecordBatch.setLogAppendTime(bytes, at, nowMillis);
             else if (rules.lacksLatest(bytes, at)) addLatest(bytes, at);
             offset += RecordBatch.lastOffsetDelta(bytes, at) + 1L;

@@ -51,6 +51,19 @@ class BatchAdmissionTest {
     }
 
     @Test
+    void aProducersDeleteHorizonIsClearedAndItsTimestampsStay() {
+        ByteBuffer bytes = TestBatch.of("a").timestamps(500, 500).build();
+        byte[] without = bytes.array().clone();
+        RecordBatch.setDeleteHorizon(bytes, 0, 500);
+        RecordBatch.setMaxTimestamp(bytes, 0, 500);
+
+        assertThat(plain.check(bytes, NOW)).isInstanceOf(Admission.Admitted.class);
+        plain.assign(bytes, RecordBatch.baseOffset(bytes, 0), RecordBatch.partitionLeaderEpoch(bytes, 0), NOW);
+
+        assertThat(bytes.array()).isEqualTo(without);
+    }
+
+    @Test
     void bytesBeforeThePositionAreNotLookedAt() {
         ByteBuffer padded =
                 TestBatch.joined(ByteBuffer.wrap(new byte[5]), TestBatch.of("a").build());
