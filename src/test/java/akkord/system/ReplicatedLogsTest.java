@@ -86,6 +86,7 @@ class ReplicatedLogsTest {
             assertThat(acknowledged).hasSize(3 * ROUND);
             assertThat(readBack(all, acknowledged.size())).isEqualTo(places(acknowledged));
             CompactedTopic.outlivesItsLeaders(all);
+            MovedCompactedReplica.showsNoAbortedRecordAndNoDeletedKey(all);
         }
     }
 

@@ -8,7 +8,7 @@ import akkord.persistence.log.LogCompaction.Step;
 import akkord.persistence.log.compaction.Cleanable;
 import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.config.BrokerSettings;
-import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +38,6 @@ public final class Compactor implements AutoCloseable {
 
     private final PartitionContext context;
     private final BooleanSupplier allowed;
-    private final Predicate<TopicPartition> beingCopied;
     private final DiskRate rate;
 
     // guarded by this
@@ -55,20 +53,15 @@ public final class Compactor implements AutoCloseable {
     private int threads;
     private boolean closed;
 
-    private Compactor(PartitionContext context, BooleanSupplier allowed, Predicate<TopicPartition> beingCopied) {
-        this.beingCopied = beingCopied;
+    private Compactor(PartitionContext context, BooleanSupplier allowed) {
         this.allowed = allowed;
         this.context = context;
         this.rate = DiskRate.of(() -> settings().decimal("log.cleaner.io.max.bytes.per.second"));
     }
 
-    /**
-     * @param allowed asked before each pass
-     * @param beingCopied whether a replica of that partition is not in sync
-     */
-    public static Compactor start(
-            PartitionContext context, BooleanSupplier allowed, Predicate<TopicPartition> beingCopied) {
-        Compactor compactor = new Compactor(context, allowed, beingCopied);
+    /** @param allowed asked before each pass */
+    public static Compactor start(PartitionContext context, BooleanSupplier allowed) {
+        Compactor compactor = new Compactor(context, allowed);
         if (context.brokerSettings().file().flag("log.cleaner.enable")) compactor.begin(0);
         return compactor;
     }
@@ -152,8 +145,11 @@ public final class Compactor implements AutoCloseable {
         PartitionHandle handle = context.registry().handle(log.partition());
         if (handle == null) return null;
         try {
-            Cleanable cleanable = log.look(handle.view().lastStableOffset());
-            return log.isDue(cleanable) ? new Due(log, handle, cleanable) : null;
+            long lastStableOffset = handle.view().lastStableOffset();
+            Cleanable cleanable = log.look(lastStableOffset);
+            // The actor reads the progress itself: its log may be truncated or replaced before this message arrives.
+            if (!log.progress().equals(handle.ownCompaction())) handle.tell(OwnMessage.Sweep.COMPACTION_PROGRESS);
+            return log.isDue(cleanable, lastStableOffset, handle.compaction()) ? new Due(log, handle, cleanable) : null;
         } catch (IOException trouble) {
             restFrom(log, trouble);
             return null;
@@ -167,7 +163,7 @@ public final class Compactor implements AutoCloseable {
     private void compact(Due due) {
         LogCompaction log = due.log();
         try {
-            CompactionResult result = log.run(new Turns(due.handle(), allowed, beingCopied), budget());
+            CompactionResult result = log.run(new Turns(due.handle(), allowed), budget());
             if (result == null) restFor(log);
             else
                 LOG.atDebug()
@@ -247,11 +243,10 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    private record Turns(PartitionHandle handle, BooleanSupplier allowed, Predicate<TopicPartition> beingCopied)
-            implements LogCompaction.Owner {
+    private record Turns(PartitionHandle handle, BooleanSupplier allowed) implements LogCompaction.Owner {
         @Override
-        public boolean isBeingCopied() {
-            return beingCopied.test(handle.view().partition());
+        public CompactionProgress allReplicas() {
+            return handle.compaction();
         }
 
         @Override

@@ -7,6 +7,7 @@ import akkord.persistence.folders.FolderCheck;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.metrics.TopicTraffic;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.LogReader.EpochEnd;
@@ -43,7 +44,7 @@ final class Follower {
             FetchPosition position = records.position();
             if (!replica.core().awaits(position)) return;
             if (size > 0) append(bytes, position, records.highWatermark());
-            replicated(position, records.highWatermark(), records.logStartOffset(), size);
+            replicated(position, records.highWatermark(), records.logStartOffset(), records.compaction(), size);
             if (troubled && size > 0) overIt();
         } catch (DamagedLogException damaged) {
             throw damaged;
@@ -55,10 +56,16 @@ final class Follower {
     }
 
     /** @param bytes that the log has grown by */
-    private void replicated(FetchPosition position, long highWatermark, long logStartOffset, long bytes) {
+    private void replicated(
+            FetchPosition position,
+            long highWatermark,
+            long logStartOffset,
+            CompactionProgress compaction,
+            long bytes) {
         long logEnd = log.logEndOffset();
         if (bytes > 0) replica.readers.wrote(logEnd, bytes);
-        replica.step(new ReplicaEvent.Replicated(position, logEnd, log.lastEpoch(), highWatermark, logStartOffset));
+        replica.step(new ReplicaEvent.Replicated(
+                position, logEnd, log.lastEpoch(), highWatermark, logStartOffset, compaction));
     }
 
     private void append(ByteBuffer bytes, FetchPosition position, long highWatermark) throws IOException {
@@ -110,7 +117,13 @@ final class Follower {
     void onAgain(OwnMessage.FollowAgain again) {
         if (!replica.core().awaits(again.position())) return;
         boolean grown = log.logEndOffset() > again.position().fetchOffset();
-        if (grown) replicated(again.position(), replica.state().highWatermark(), log.logStartOffset(), 1);
+        if (grown)
+            replicated(
+                    again.position(),
+                    replica.state().highWatermark(),
+                    log.logStartOffset(),
+                    replica.core().compaction().all(),
+                    1);
         else replica.step(new ReplicaEvent.FollowFailed(again.position()));
     }
 

@@ -32,6 +32,7 @@ final class LogUpkeep {
             case SEGMENTS -> clean();
             case PRODUCERS -> expireProducers();
             case PRODUCERS_CHECKPOINT -> log.checkpointProducers();
+            case COMPACTION_PROGRESS -> replica.step(new ReplicaEvent.Compacted(log.compactionProgress()));
         }
     }
 

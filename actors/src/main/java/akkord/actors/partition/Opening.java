@@ -32,6 +32,7 @@ final class Opening extends Phase {
         try {
             ReplicaLog log = replica.context.logs().open(replica.partition, assign.topicId(), settings);
             replica.core().flushAtLeast(settings.flushMessages(), settings.flushMillis());
+            replica.core().cleanupPolicy(settings.cleanupPolicy());
             int minInSync =
                     replica.assignment.minInSync(settings, replica.state().minInsyncReplicas());
             replica.opened(log, new ReplicaEvent.Assigned(assign.image(), minInSync));

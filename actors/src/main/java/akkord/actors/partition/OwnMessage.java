@@ -81,7 +81,9 @@ sealed interface OwnMessage {
         /** Forget producers that have not written for long. */
         PRODUCERS,
         /** Write down what is known of the producers. */
-        PRODUCERS_CHECKPOINT
+        PRODUCERS_CHECKPOINT,
+        /** Report the log's compaction progress to the other replicas. */
+        COMPACTION_PROGRESS
     }
 
     /** A thread in the background waits for its turn with the log. */

@@ -3,6 +3,7 @@ package akkord.actors.partition;
 import akka.actor.typed.ActorRef;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.metrics.Traffic;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionView;
@@ -15,6 +16,8 @@ final class PartitionHandle implements LocalPartition {
     private final Traffic traffic;
     private volatile PartitionView view;
     private volatile long highWatermarkToKeep;
+    private volatile CompactionProgress ownCompaction = CompactionProgress.NONE;
+    private volatile CompactionProgress compaction = CompactionProgress.NONE;
 
     PartitionHandle(ActorRef<Object> self, PartitionView view, Traffic traffic) {
         this.traffic = traffic;
@@ -42,6 +45,24 @@ final class PartitionHandle implements LocalPartition {
     void publish(PartitionView newView, long watermarkToKeep) {
         highWatermarkToKeep = watermarkToKeep;
         view = newView;
+    }
+
+    @Override
+    public CompactionProgress compaction() {
+        return compaction;
+    }
+
+    /** The progress of its own log that the replica reports. */
+    CompactionProgress ownCompaction() {
+        return ownCompaction;
+    }
+
+    /** Returns whether the progress of all replicas has changed. */
+    boolean publishCompaction(CompactionProgress own, CompactionProgress all) {
+        if (!own.equals(ownCompaction)) ownCompaction = own;
+        if (all.equals(compaction)) return false;
+        compaction = all;
+        return true;
     }
 
     long highWatermarkToKeep() {

@@ -117,7 +117,8 @@ abstract class Phase extends AbstractBehavior<Object> {
                 fetched.nodeEpoch(),
                 fetched.leaderEpoch(),
                 fetched.fetchOffset(),
-                fetched.logStartOffset());
+                fetched.logStartOffset(),
+                fetched.compaction());
     }
 
     private static ReplicaEvent event(OutOfRange range) {

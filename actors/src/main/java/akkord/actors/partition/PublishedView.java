@@ -28,6 +28,12 @@ final class PublishedView {
         handle.publish(view(core, lastStableOffset, topicId, log), core.state().highWatermarkToKeep());
     }
 
+    /** Returns whether the progress of all replicas has changed. */
+    boolean publishCompaction(ReplicaCore core) {
+        return handle.publishCompaction(
+                core.compaction().own(), core.compaction().all());
+    }
+
     private PartitionView view(ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable ReplicaLog log) {
         ReplicaState state = core.state();
         if (state.leads()) lastLedEpoch = state.leaderEpoch();

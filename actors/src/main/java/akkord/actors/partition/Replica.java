@@ -119,7 +119,9 @@ final class Replica {
         ReplicaState before = core.state();
         List<ReplicaEffect> wanted = core.on(event, SteadyTime.millis());
         if (core.state() != before) publish();
-        if (core.state().logEndOffset() != before.logEndOffset()
+        boolean compactionChanged = view.publishCompaction(core);
+        if (compactionChanged
+                || core.state().logEndOffset() != before.logEndOffset()
                 || core.state().logStartOffset() != before.logStartOffset()) readers.logMoved();
         wanted.forEach(this::run);
         if (core.state() != before) readers.stableBelow(lastStableOffset());

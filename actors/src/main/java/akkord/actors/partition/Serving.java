@@ -209,6 +209,7 @@ final class Serving extends Phase {
         appends.updateSettings(settings);
         log.updateSettings(settings);
         replica.core().flushAtLeast(settings.flushMessages(), settings.flushMillis());
+        replica.core().cleanupPolicy(settings.cleanupPolicy());
         int minInSync = replica.assignment.minInSync(settings, replica.state().minInsyncReplicas());
         replica.step(new ReplicaEvent.Assigned(assign.image(), minInSync));
         replica.repair.decided(assign.image());

@@ -10,9 +10,12 @@ import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
 import akkord.actors.partition.storage.LogTurn;
 import akkord.protocol.codec.BatchReader;
+import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.LogSlice;
+import akkord.protocol.partition.PartitionCommand.FollowerFetched;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,7 +67,7 @@ class CompactorTest {
     @Test
     void theLatestOfEachKeyStaysWhileItsProducersGoOn() {
         Map<String, String> latest = new TreeMap<>();
-        try (Compactor compactor = Compactor.start(node.context, () -> true, partition -> false)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
             assertThat(compactor).isNotNull();
             write(latest);
             awaitCompacted();
@@ -80,7 +82,7 @@ class CompactorTest {
     @Test
     void itGoesOnAfterTroubleThatNobodyExpected() {
         node.logs.onCompactedUnexpected = new IllegalStateException("planted");
-        try (Compactor compactor = Compactor.start(node.context, () -> true, partition -> false)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
             assertThat(compactor).isNotNull();
             node.awaitThat(() -> assertThat(node.logs.compactionsFailed).hasPositiveValue());
             node.logs.onCompactedUnexpected = null;
@@ -90,21 +92,20 @@ class CompactorTest {
     }
 
     @Test
-    void aDeletionStaysUntilEveryReplicaHasIt() {
+    void aTombstoneStaysUntilEveryReplicaHasCompactedPastIt() {
         Map<String, String> atOnce = new TreeMap<>(COMPACTED);
         atOnce.put("delete.retention.ms", "0");
-        node.assign(image(NODE, 1, 2), atOnce);
-        AtomicBoolean beingCopied = new AtomicBoolean(true);
-        try (Compactor compactor = Compactor.start(node.context, () -> true, partition -> beingCopied.get())) {
+        int follower = NODE + 1;
+        node.assign(new PartitionImage(NODE, 1, 2, List.of(NODE, follower), List.of(NODE)), atOnce);
+        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
             assertThat(compactor).isNotNull();
             appended(node.append(record("gone", null), Acks.ALL));
             for (int pass = 0; pass < 3; pass++) compactOnceMore();
             assertThat(read()).anyMatch(record -> record[0].equals("gone"));
-            beingCopied.set(false);
-            node.awaitThat(() -> {
-                compactOnceMore();
-                assertThat(read()).noneMatch(record -> record[0].equals("gone"));
-            });
+
+            node.partition.tell(new FollowerFetched(follower, 1, 1, 1, 0, new CompactionProgress(1, 0)));
+
+            node.awaitThat(() -> assertThat(read()).noneMatch(record -> record[0].equals("gone")));
         }
     }
 
@@ -142,7 +143,7 @@ class CompactorTest {
                         StandardOpenOption.WRITE)) {
             oldest.write(ByteBuffer.wrap(new byte[] {99}), 65);
         }
-        try (Compactor compactor = Compactor.start(node.context, () -> true, partition -> false)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
             assertThat(compactor).isNotNull();
             node.awaitThat(
                     () -> assertThat(node.events.ofKind("compaction-stopped")).hasSize(1));

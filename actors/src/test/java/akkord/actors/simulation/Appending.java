@@ -63,7 +63,9 @@ final class Appending {
             reply.send(new NotAppended(why));
             return;
         }
-        ByteBuffer batch = ByteBuffer.wrap(sent.array().clone());
+        ByteBuffer batch = simulation.kind == Kind.COMPACTION
+                ? KeyedBatches.of(sent, value)
+                : ByteBuffer.wrap(sent.array().clone());
         int epoch = core.state().leaderEpoch();
         ProducerVerdict verdict = judge(batch, transaction, connection, epoch);
         if (verdict instanceof ProducerVerdict.Refused refused) {

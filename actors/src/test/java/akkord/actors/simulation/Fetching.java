@@ -2,6 +2,7 @@ package akkord.actors.simulation;
 
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.ReplicaState;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.FollowerAgreement;
 import akkord.protocol.partition.FollowerAgreement.Diverging;
@@ -56,8 +57,14 @@ final class Fetching {
     private void agreed(SimulatedNode follower, long nodeEpoch, FetchPosition position, boolean mayWait) {
         if (mayWait) {
             ReplicaEvent fetched = new ReplicaEvent.FollowerFetched(
-                    follower.id, nodeEpoch, position.leaderEpoch(), position.fetchOffset(), position.logStartOffset());
-            boolean slow = simulation.world.chance(0.02);
+                    follower.id,
+                    nodeEpoch,
+                    position.leaderEpoch(),
+                    position.fetchOffset(),
+                    position.logStartOffset(),
+                    position.compaction());
+            // A real leader hears of a fetch before any later compaction pass: see Compacting.
+            boolean slow = simulation.world.chance(0.02) && simulation.kind != Kind.COMPACTION;
             node.later(simulation.world.between(0, slow ? 300 : 8), () -> node.step(fetched));
         }
         boolean nothing = position.fetchOffset() == node.log.end();
@@ -78,18 +85,26 @@ final class Fetching {
         List<SimulatedLog.Entry> records = node.log.read(position.fetchOffset(), below);
         long watermark = node.core().state().highWatermark();
         long start = node.log.start();
+        CompactionProgress compaction = node.core().compaction().all();
         simulation.network.sendPerhapsTwice(
                 node.id,
                 follower.id,
-                () -> follower.receive(0, () -> follower.fetching().onRecords(position, records, watermark, start)));
+                () -> follower.receive(
+                        0, () -> follower.fetching().onRecords(position, records, watermark, start, compaction)));
     }
 
-    private void onRecords(FetchPosition position, List<SimulatedLog.Entry> records, long watermark, long start) {
+    private void onRecords(
+            FetchPosition position,
+            List<SimulatedLog.Entry> records,
+            long watermark,
+            long start,
+            CompactionProgress compaction) {
         if (!node.core().awaits(position)) return;
         simulation.truth.accepted(node, position);
         node.log.replicate(records, simulation.world.nowMillis());
         records.forEach(entry -> simulation.truth.appended(node, entry));
-        node.step(new ReplicaEvent.Replicated(position, node.log.end(), node.log.lastEpoch(), watermark, start));
+        node.step(new ReplicaEvent.Replicated(
+                position, node.log.end(), node.log.lastEpoch(), watermark, start, compaction));
     }
 
     private void diverged(SimulatedNode follower, FetchPosition position, Diverging diverging) {

@@ -51,7 +51,7 @@ final class Mending {
 
     /** Now and then it reads all it has. */
     private void scrub() {
-        if (simulation.kind != Kind.BIT_ROT) return;
+        if (!simulation.kind.hasBitRot()) return;
         node.later(world.between(50, 600), () -> {
             if (node.holdsReplica() && node.log.hasRot()) found(world.chance(0.3));
             scrub();

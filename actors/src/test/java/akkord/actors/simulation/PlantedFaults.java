@@ -13,6 +13,7 @@ record PlantedFaults(
     /** Of the histories that suffer from it. */
     Kind kind() {
         if (controller == SimulatedController.Fault.MOVE_ENDS_WHILE_A_REPLICA_LAGS) return Kind.BALANCE;
+        if (replicas.isOfCompaction()) return Kind.COMPACTION;
         if (replicas.isOfDamage() || controller.isOfDamage()) return Kind.BIT_ROT;
         return log.isOfTransactions() ? Kind.TRANSACTIONS : Kind.ORDINARY;
     }

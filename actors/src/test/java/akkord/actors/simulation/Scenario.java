@@ -23,7 +23,7 @@ record Scenario(
     static final int LAG_MILLIS_MAX = 400;
 
     static Scenario draw(World world, Kind kind) {
-        int nodes = (world.chance(0.4) ? 4 : 3) + (kind == Kind.BALANCE ? 1 : 0);
+        int nodes = (world.chance(0.4) ? 4 : 3) + (kind == Kind.BALANCE || kind == Kind.COMPACTION ? 1 : 0);
         Durability durability = world.chance(0.4) ? Durability.DISK : Durability.PAGE_CACHE;
         return new Scenario(
                 nodes,

@@ -1,5 +1,6 @@
 package akkord.actors.simulation;
 
+import akkord.persistence.log.compaction.CompactionState;
 import akkord.persistence.log.producers.ProducerSnapshot;
 import akkord.persistence.log.producers.ProducerTable;
 import akkord.protocol.batch.MarkerBatch;
@@ -18,8 +19,22 @@ import java.util.TreeSet;
  */
 final class SimulatedLog {
 
-    /** One record. @param value unlike that of any other write @param chain stands for it and all before it */
-    record Entry(long offset, int epoch, long value, ByteBuffer batch, long chain) {
+    /**
+     * One record.
+     *
+     * @param value unlike that of any other write
+     * @param chain stands for it and all before it
+     * @param removed by compaction; the entry stands for the gap
+     */
+    record Entry(long offset, int epoch, long value, ByteBuffer batch, long chain, boolean removed) {
+
+        Entry with(ByteBuffer rewritten) {
+            return new Entry(offset, epoch, value, rewritten, chain, false);
+        }
+
+        Entry asRemoved() {
+            return new Entry(offset, epoch, value, batch, chain, true);
+        }
 
         /** A producer that has begun anew sends a value with another sequence: nobody can know it again then. */
         boolean isSameWrite(Entry other) {
@@ -60,6 +75,8 @@ final class SimulatedLog {
     private long start;
     private long startOnDisk;
     private long flushedOffset;
+    private CompactionState compaction = CompactionState.NONE;
+    private int passes;
 
     /** What a test has compared with the truth already; falls back when the log is cut. */
     long comparedOffset;
@@ -86,6 +103,20 @@ final class SimulatedLog {
 
     ProducerTable producers() {
         return producers;
+    }
+
+    CompactionState compaction() {
+        return compaction;
+    }
+
+    /** Replaces the first entries. A pass forces the whole log to the disk. */
+    void compacted(List<Entry> first, CompactionState after) {
+        for (int i = 0; i < first.size(); i++) entries.set(i, first.get(i));
+        compaction = after;
+        aborted.clear();
+        entries.forEach(this::index);
+        passes++;
+        beginFlush().run();
     }
 
     Entry at(long offset) {
@@ -135,6 +166,7 @@ final class SimulatedLog {
     /** Whether what the same producer sent right before {@code batch}, in the same epoch, is here. */
     boolean hasTheOneBefore(ByteBuffer batch) {
         return entries.stream()
+                .filter(entry -> !entry.removed())
                 .map(Entry::batch)
                 .anyMatch(other -> RecordBatch.producerId(other, 0) == RecordBatch.producerId(batch, 0)
                         && RecordBatch.producerEpoch(other, 0) == RecordBatch.producerEpoch(batch, 0)
@@ -144,7 +176,7 @@ final class SimulatedLog {
     /** A leader's own, judged before. */
     Entry append(ByteBuffer batch, int epoch, long value) {
         long before = entries.isEmpty() ? -1 : entries.get(entries.size() - 1).chain();
-        Entry entry = new Entry(end(), epoch, value, batch, chain(before, epoch, value));
+        Entry entry = new Entry(end(), epoch, value, batch, chain(before, epoch, value), false);
         add(entry);
         producers.commit();
         return entry;
@@ -156,6 +188,7 @@ final class SimulatedLog {
             if (entry.offset() != end())
                 throw new Violation("offset " + entry.offset() + " would be written at the end " + end());
             add(entry);
+            if (entry.removed()) continue;
             producers.stageJudged(entry.batch(), 0, nowMillis);
             producers.commit();
         }
@@ -169,7 +202,7 @@ final class SimulatedLog {
     /** As the real log does, by what stands in the marker. */
     private void index(Entry entry) {
         ByteBuffer batch = entry.batch();
-        if (!MarkerBatch.is(batch, 0) || MarkerBatch.commits(batch, 0)) return;
+        if (entry.removed() || !MarkerBatch.is(batch, 0) || MarkerBatch.commits(batch, 0)) return;
         long first = MarkerBatch.firstOffset(batch, 0);
         if (first != MarkerBatch.NONE)
             aborted.add(new AbortedTransaction(RecordBatch.producerId(batch, 0), first, entry.offset()));
@@ -227,6 +260,7 @@ final class SimulatedLog {
         rotten.headSet(start).clear();
         flushedOffset = Math.min(flushedOffset, end());
         comparedOffset = Math.min(comparedOffset, end());
+        compaction = compaction.truncatedTo(end());
         recoverProducers();
         aborted.clear();
         if (fault != Fault.ABORTED_TRANSACTIONS_LOST_WHEN_THE_LOG_IS_CUT) entries.forEach(this::index);
@@ -234,7 +268,7 @@ final class SimulatedLog {
 
     private void recoverProducers() {
         producers = new ProducerTable(1_000);
-        for (Entry entry : entries) producers.replay(entry.batch(), 0, 0);
+        for (Entry entry : entries) if (!entry.removed()) producers.replay(entry.batch(), 0, 0);
     }
 
     private void forgetOpenTransactions() {
@@ -251,7 +285,9 @@ final class SimulatedLog {
     Runnable beginFlush() {
         List<Entry> snapshot = List.copyOf(entries);
         long snapshotStart = start;
+        int passesBefore = passes;
         return () -> {
+            if (passes != passesBefore) return;
             onDisk = snapshot;
             startOnDisk = snapshotStart;
             flushedOffset = Math.max(flushedOffset, commonWithDisk());

@@ -6,6 +6,7 @@ import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaEffect;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.ReplicaTimes;
+import akkord.protocol.config.CleanupPolicy;
 import akkord.protocol.controller.ControllerCommand.AlterPartitionsResult;
 import akkord.protocol.controller.ControllerCommand.RegisterNode;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
@@ -36,6 +37,7 @@ final class SimulatedNode {
     private final Appending appending;
     private final Transactions transactions;
     final Mending mending;
+    final Compacting compacting;
 
     private ReplicaCore core;
     private boolean alive;
@@ -72,12 +74,15 @@ final class SimulatedNode {
         this.appending = new Appending(this, simulation);
         this.transactions = new Transactions(this, simulation);
         this.mending = new Mending(this, simulation);
+        this.compacting = new Compacting(this, simulation);
         this.core = newCore();
     }
 
     private ReplicaCore newCore() {
-        return FaultyReplicas.create(
+        ReplicaCore created = FaultyReplicas.create(
                 id, PARTITION, simulation.scenario.durability(), TIMES, simulation.faults.replicas());
+        if (simulation.kind == Kind.COMPACTION) created.cleanupPolicy(new CleanupPolicy(false, true));
+        return created;
     }
 
     ReplicaCore core() {
@@ -135,6 +140,7 @@ final class SimulatedNode {
         register();
         subscribe();
         mending.started();
+        compacting.started();
     }
 
     private ReplicaEvent opened() {
@@ -149,6 +155,15 @@ final class SimulatedNode {
         if (lose(power) || reopenedWithout) lostRecords = true;
         reopenedWithout = false;
         core = newCore();
+    }
+
+    /** The disk of a crashed node is replaced by an empty one. */
+    void wipe() {
+        world.tell(() -> "the disk of node " + id + " is wiped");
+        log.restartAt(0);
+        checkpointedWatermark = 0;
+        lostRecords = true;
+        loseSome();
     }
 
     private void loseTail() {
@@ -364,6 +379,8 @@ final class SimulatedNode {
                 () -> "node " + id + " cuts its log from " + log.end() + " to " + offset + (fully ? ", emptied" : ""));
         if (fully) log.restartAt(offset);
         else log.truncateTo(offset);
+        // An obsolete compacted log is dropped with its high watermark.
+        if (fully && simulation.kind == Kind.COMPACTION) simulation.truth.restarted(this);
         step(new ReplicaEvent.LogCut(log.start(), log.end(), log.lastEpoch()));
     }
 

@@ -50,7 +50,7 @@ final class Simulation {
         this.controllers = new Controllers(world, faults.controller(), this::onRecorded, this::publish);
         for (int id = 1; id <= scenario.nodes(); id++) nodes.add(new SimulatedNode(id, this));
         this.clients = new Clients(this);
-        this.transactions = kind == Kind.TRANSACTIONS ? new TransactionClients(this) : null;
+        this.transactions = kind.hasTransactions() ? new TransactionClients(this) : null;
         this.balancing = kind == Kind.BALANCE ? new Balancing(this) : null;
         this.trouble = new Trouble(this);
     }
@@ -84,6 +84,7 @@ final class Simulation {
             step();
             if (world.nowMillis() > deadline) throw new Violation("the cluster does not heal: " + describe());
         }
+        if (kind == Kind.COMPACTION) truth.partition().replicas().forEach(id -> truth.checkLatestValues(node(id)));
     }
 
     /** So many wait to be acknowledged that a replica takes no more for a moment. */
@@ -160,7 +161,9 @@ final class Simulation {
         SimulatedNode leader = node(partition.leader());
         return up
                 && leader.core().state().leads()
-                && partition.replicas().stream().allMatch(id -> isEqual(node(id), leader));
+                && partition.replicas().stream().allMatch(id -> isEqual(node(id), leader))
+                && partition.replicas().stream()
+                        .allMatch(id -> node(id).compacting.isDone());
     }
 
     /** Where records may be lost, the end of a transaction may be: then somebody has to end it by force. */

@@ -81,6 +81,7 @@ final class TransactionClients {
         Set<Long> left = new HashSet<>();
         for (long offset = from; offset < below; offset++) {
             SimulatedLog.Entry entry = log.at(offset);
+            if (entry.removed()) continue;
             ByteBuffer batch = entry.batch();
             long now = offset;
             for (AbortedTransaction each : ahead) if (each.firstOffset() <= now) left.add(each.producerId());

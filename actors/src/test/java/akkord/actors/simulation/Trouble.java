@@ -48,7 +48,25 @@ final class Trouble {
     void start() {
         next();
         detect();
-        if (simulation.kind == Kind.BIT_ROT && !simulation.scenario.unclean()) rot();
+        if (simulation.kind.hasBitRot() && !simulation.scenario.unclean()) rot();
+        if (simulation.kind == Kind.COMPACTION) copyAnew();
+    }
+
+    /** Makes a replica copy the log from the start: by a move, or because its disk is wiped. */
+    private void copyAnew() {
+        world.after(world.between(100, 900), () -> {
+            if (over) return;
+            SimulatedNode node = victim();
+            if (world.chance(0.8)) reassign();
+            else if (node.isAlive() && mayLackRecords(node)) wipe(node);
+            copyAnew();
+        });
+    }
+
+    private void wipe(SimulatedNode node) {
+        behind.add(node.id);
+        crash(node, false);
+        node.wipe();
     }
 
     /** Of as many replicas at a time as may lack something, and rather often. */
@@ -127,7 +145,7 @@ final class Trouble {
 
     private void rare(SimulatedNode node) {
         if (world.chance(0.5)) stopPolitely(node);
-        else deleteRecords();
+        else if (simulation.kind != Kind.COMPACTION) deleteRecords();
     }
 
     private void crash(SimulatedNode node, boolean power) {

@@ -152,6 +152,15 @@ final class Truth {
         deletedBelow = Math.max(deletedBelow, below);
     }
 
+    /** A compacted replica that has all committed offsets must read like the log that was never compacted. */
+    void checkLatestValues(SimulatedNode node) {
+        if (recordsMayBeLost() || node.log.comparedOffset < committed.size()) return;
+        KeyedBatches.Table expected = KeyedBatches.table(committed);
+        KeyedBatches.Table found = KeyedBatches.table(node.log.read(node.log.start(), committed.size()));
+        if (!found.equals(expected))
+            throw new Violation("node " + node.id + " has " + found + " where " + expected + " is committed");
+    }
+
     /** A replica's log goes because it is damaged: everything that was committed must be whole on others. */
     void thrownAway(SimulatedNode node) {
         if (recordsMayBeLost()) return;

@@ -3,6 +3,7 @@ package akkord.persistence.log;
 import akkord.persistence.log.checkpoint.CleanPoint;
 import akkord.persistence.log.checkpoint.RecoveryPoint;
 import akkord.persistence.log.compaction.Cleanable;
+import akkord.persistence.log.compaction.CompactionState;
 import akkord.persistence.log.compaction.KeyOffsets;
 import akkord.persistence.log.compaction.Producers;
 import akkord.persistence.log.compaction.SegmentGroups;
@@ -14,6 +15,7 @@ import akkord.protocol.codec.RecordSieve;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.AbortedBatches;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.OffsetOutOfRangeException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,9 +38,9 @@ public final class LogCompaction {
         /** Returns when it was run. @throws IOException it has failed, or the log is not open any more */
         <T> T inTurn(Step<T> step) throws IOException;
 
-        /** Whether another replica is behind: it may have a record and not yet its deletion, or the marker that aborts it. */
-        default boolean isBeingCopied() {
-            return false;
+        /** How far all replicas have compacted. The default suits a log that is never replicated. */
+        default CompactionProgress allReplicas() {
+            return new CompactionProgress(Long.MAX_VALUE, 0);
         }
     }
 
@@ -54,8 +56,8 @@ public final class LogCompaction {
     private final Path folder;
     private final String noteName;
 
-    /** As {@link CleanPoint} has it; -1: not looked at yet. Changed under the log's lock. */
-    private volatile long cleanBelow = -1;
+    /** Null until it has been read from the {@link CleanPoint}. Changed under the log's lock. */
+    private volatile @Nullable CompactionState compacted;
 
     // guarded by the log
 
@@ -86,22 +88,66 @@ public final class LogCompaction {
     }
 
     private Cleanable look(LogState state, long limit) throws IOException {
-        long noted = cleanBelow();
+        long noted = compacted().dirtyFrom();
         long from = Math.max(state.logStartOffset(), noted > state.logEndOffset() ? 0 : noted);
         return Cleanable.of(ClosedSegment.upTo(state, state.logEndOffset()), from, limit, nowMillis(), settings());
     }
 
-    private long cleanBelow() throws IOException {
-        if (cleanBelow < 0)
-            synchronized (log) {
-                if (cleanBelow < 0) cleanBelow = CleanPoint.noted(folder);
-            }
-        return cleanBelow;
+    private CompactionState compacted() throws IOException {
+        CompactionState known = compacted;
+        if (known != null) return known;
+        synchronized (log) {
+            if (compacted == null) compacted = load();
+            return compacted;
+        }
     }
 
-    /** Whether the topic is compacted, and this log due. Any thread. */
-    public boolean isDue(Cleanable cleanable) {
-        return log.settings().cleanupPolicy().compacts() && cleanable.isDue(settings());
+    /** A clean point beyond the log's end belongs to records that are lost. */
+    private CompactionState load() throws IOException {
+        CompactionState stored = CleanPoint.read(folder);
+        if (stored.cleanBelow() <= log.logEndOffset()) return stored;
+        CleanPoint.write(folder, CompactionState.NONE);
+        return CompactionState.NONE;
+    }
+
+    /** What this replica reports to the others; nothing before the first {@link #look}. Reads no file. Any thread. */
+    public CompactionProgress progress() {
+        CompactionState known = compacted;
+        return known == null ? CompactionProgress.NONE : known.progress(log.logStartOffset(), nowMillis());
+    }
+
+    /**
+     * Whether {@link #run} has work: the log is dirty enough, another replica waits for it, or expired tombstones can be removed
+     * now. Any thread.
+     *
+     * @param all the progress of all replicas
+     */
+    public boolean isDue(Cleanable cleanable, long lastStableOffset, CompactionProgress all) throws IOException {
+        return pass(cleanable, all) != null || mustRoll(lastStableOffset, all);
+    }
+
+    /** The range of the pass that is due; null if none is. */
+    private @Nullable Cleanable pass(Cleanable cleanable, CompactionProgress all) throws IOException {
+        if (!log.settings().cleanupPolicy().compacts()) return null;
+        if (cleanable.isDue(settings())) return cleanable;
+        long below = compacted().forcedPassBelow(cleanable.from(), cleanable.below(), all, nowMillis());
+        return below < 0 ? null : cleanable.upTo(below);
+    }
+
+    /** Replicas roll at different offsets, so the records that another replica waits for may be in the active segment. */
+    private boolean mustRoll(long lastStableOffset, CompactionProgress all) {
+        LogState state = log.state();
+        long activeFrom = Math.max(state.active().baseOffset(), state.logStartOffset());
+        return activeFrom < all.wantedBelow() && all.wantedBelow() <= lastStableOffset;
+    }
+
+    private boolean rollIfWanted(long lastStableOffset, CompactionProgress all) throws IOException {
+        synchronized (log) {
+            log.usable();
+            if (!mustRoll(lastStableOffset, all)) return false;
+            log.roll();
+            return true;
+        }
     }
 
     private TopicSettings.Compaction settings() {
@@ -112,7 +158,9 @@ public final class LogCompaction {
         return environment.clock().millis();
     }
 
-    private record Start(LogState state, long lastStableOffset, Producers producers, int cuts) {}
+    /** @param limit segments that end above it are not checkpointed yet, and must not be replaced */
+    private record Start(
+            LogState state, long lastStableOffset, long limit, Producers producers, CompactionProgress all, int cuts) {}
 
     /**
      * One pass; null if there was nothing to do, or the log was cut meanwhile. Not for two threads at once.
@@ -121,6 +169,8 @@ public final class LogCompaction {
      */
     public @Nullable CompactionResult run(Owner owner, CompactionBudget budget) throws IOException {
         deleteFormer();
+        if (mustRoll(log.logEndOffset(), owner.allReplicas()))
+            owner.inTurn(stable -> rollIfWanted(stable, owner.allReplicas()));
         log.checkpoint();
         RecoveryPoint point;
         int cutsBefore;
@@ -133,10 +183,10 @@ public final class LogCompaction {
         environment.recoveryPoints().write();
         if (point == null) return null;
         long limit = point.segmentBase();
-        Start start = owner.inTurn(stable -> start(stable, limit));
+        Start start = owner.inTurn(stable -> start(stable, limit, owner.allReplicas()));
         if (start.cuts() != cutsBefore) return null;
-        Cleanable cleanable = look(start.state(), Math.min(start.lastStableOffset(), limit));
-        if (!isDue(cleanable)) return null;
+        Cleanable cleanable = pass(look(start.state(), Math.min(start.lastStableOffset(), limit)), start.all());
+        if (cleanable == null) return null;
         try {
             return compact(start, cleanable, owner, budget);
         } catch (NoSuchFileException | OffsetOutOfRangeException gone) {
@@ -157,12 +207,17 @@ public final class LogCompaction {
     }
 
     /** Later starts read the producers from there on or from here: what they would need of older segments may go. */
-    private Start start(long lastStableOffset, long limit) throws IOException {
+    private Start start(long lastStableOffset, long limit, CompactionProgress all) throws IOException {
         synchronized (log) {
             log.usable();
             log.snapshotProducers(Math.min(lastStableOffset, limit));
             return new Start(
-                    log.state(), lastStableOffset, new Producers(log.producers().entries()), cuts);
+                    log.state(),
+                    lastStableOffset,
+                    limit,
+                    new Producers(log.producers().entries()),
+                    all,
+                    cuts);
         }
     }
 
@@ -172,7 +227,9 @@ public final class LogCompaction {
         KeyOffsets keys = new KeyOffsets(
                 budget.keyBytesMax(), budget.keyLoad(), from, cleanable.below() - from, new SplittableRandom());
         RecordSieve sieve = new RecordSieve(budget.decompressedBytesMax());
-        List<ClosedSegment> segments = ClosedSegment.upTo(start.state(), cleanable.below());
+        List<ClosedSegment> segments = ClosedSegment.upTo(start.state(), start.limit()).stream()
+                .filter(one -> one.baseOffset() < cleanable.below())
+                .toList();
         long mappedBelow = map(segments, cleanable, keys, sieve, budget);
         List<ClosedSegment> concerned =
                 segments.stream().filter(one -> one.baseOffset() < mappedBelow).toList();
@@ -183,7 +240,7 @@ public final class LogCompaction {
                 sieve,
                 nowMillis(),
                 settings().deleteRetentionMillis(),
-                owner.isBeingCopied());
+                start.all().compactedBelow());
         long before = 0;
         long after = 0;
         for (List<ClosedSegment> group :
@@ -196,9 +253,7 @@ public final class LogCompaction {
             if (replacement != null && !replace(replacement, start.cuts(), owner)) return null;
             after += replacement == null ? bytes : replacement.fresh().size();
         }
-        return noteClean(mappedBelow, survivors.unreadableFrom(), start.cuts())
-                ? new CompactionResult(mappedBelow, before, after)
-                : null;
+        return noteClean(survivors.state(), start.cuts()) ? new CompactionResult(mappedBelow, before, after) : null;
     }
 
     /** Where segments also go by age they hold no more time than they do when they are written. */
@@ -287,7 +342,7 @@ public final class LogCompaction {
 
         @Override
         public boolean keeps(byte[] bytes, int keyAt, int keyBytes, long offset, boolean hasValue) {
-            boolean isNew = offset >= from && keyBytes >= 0 && !isFull();
+            boolean isNew = offset >= from && offset < all && keyBytes >= 0 && !isFull();
             if (isNew && !keys.put(bytes, keyAt, keyBytes, offset)) below = offset;
             return true;
         }
@@ -339,12 +394,12 @@ public final class LogCompaction {
         }
     }
 
-    /** After the next start there may be memory for what could not be read: then its keys are to be compared with all behind. */
-    private boolean noteClean(long below, long unreadableFrom, int cutsBefore) throws IOException {
+    /** False if the log was closed or truncated during the pass. */
+    private boolean noteClean(CompactionState after, int cutsBefore) throws IOException {
         synchronized (log) {
             if (log.isClosed() || cuts != cutsBefore) return false;
-            CleanPoint.note(folder, Math.min(below, unreadableFrom));
-            cleanBelow = below;
+            CleanPoint.write(folder, after);
+            compacted = after;
             return true;
         }
     }
@@ -358,9 +413,11 @@ public final class LogCompaction {
                 return true;
             });
         undeleted = null;
-        if (cleanBelow() <= offset) return;
-        CleanPoint.note(folder, Math.min(offset, CleanPoint.noted(folder)));
+        CompactionState before = compacted();
+        if (before.dirtyFrom() <= offset && !CleanPoint.isAbove(folder, offset)) return;
+        CompactionState after = before.truncatedTo(offset);
+        CleanPoint.write(folder, after);
         environment.force().folder(folder);
-        cleanBelow = offset;
+        compacted = after;
     }
 }

@@ -225,7 +225,7 @@ public final class PartitionLog {
     }
 
     /** Closes the active segment and begins another. */
-    private void roll() throws IOException {
+    void roll() throws IOException {
         state.active().flushIndexes();
         beginSegment();
         environment.flusher().forceSoon(this);

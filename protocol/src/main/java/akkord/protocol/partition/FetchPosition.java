@@ -10,9 +10,21 @@ package akkord.protocol.partition;
  * @param lastFetchedEpoch the leader epoch of the follower's last record, -1 if it has none
  * @param logStartOffset where the follower's log begins: told the leader, who waits for that when records are deleted; or {@link
  *     #CANNOT_WRITE}
+ * @param compaction of the follower's log
  */
-public record FetchPosition(int leader, int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long logStartOffset) {
+public record FetchPosition(
+        int leader,
+        int leaderEpoch,
+        long fetchOffset,
+        int lastFetchedEpoch,
+        long logStartOffset,
+        CompactionProgress compaction) {
 
     /** The follower's disk is full. It is not in sync as long as it says so, for no log begins there. */
     public static final long CANNOT_WRITE = -1;
+
+    /** Of a log that is not compacted. */
+    public FetchPosition(int leader, int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long logStartOffset) {
+        this(leader, leaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset, CompactionProgress.NONE);
+    }
 }

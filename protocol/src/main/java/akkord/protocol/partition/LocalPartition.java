@@ -10,6 +10,11 @@ public interface LocalPartition {
 
     PartitionView view();
 
+    /** How far all replicas of the partition have compacted, as far as this one knows. */
+    default CompactionProgress compaction() {
+        return CompactionProgress.NONE;
+    }
+
     /** Where what is read of it is counted. */
     default TopicTraffic traffic() {
         return TopicTraffic.UNREPORTED;

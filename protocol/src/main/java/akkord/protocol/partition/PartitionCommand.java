@@ -135,18 +135,43 @@ public sealed interface PartitionCommand {
      *
      * @param nodeEpoch {@link akkord.protocol.metadata.NodeImage#epoch} of the follower's process
      * @param logStartOffset the follower's
+     * @param compaction the follower's
      */
-    record FollowerFetched(int node, long nodeEpoch, int leaderEpoch, long fetchOffset, long logStartOffset)
-            implements PartitionCommand {}
+    record FollowerFetched(
+            int node,
+            long nodeEpoch,
+            int leaderEpoch,
+            long fetchOffset,
+            long logStartOffset,
+            CompactionProgress compaction)
+            implements PartitionCommand {
+
+        /** Of a log that is not compacted. */
+        public FollowerFetched(int node, long nodeEpoch, int leaderEpoch, long fetchOffset, long logStartOffset) {
+            this(node, nodeEpoch, leaderEpoch, fetchOffset, logStartOffset, CompactionProgress.NONE);
+        }
+    }
 
     /**
      * To a follower: what the leader holds from {@code position} on; no bytes where there is nothing more yet.
      *
      * @param highWatermark the leader's
      * @param logStartOffset the leader's
+     * @param compaction of all replicas
      */
-    record ReplicaRecords(FetchPosition position, BatchBytes batches, long highWatermark, long logStartOffset)
-            implements PartitionCommand {}
+    record ReplicaRecords(
+            FetchPosition position,
+            BatchBytes batches,
+            long highWatermark,
+            long logStartOffset,
+            CompactionProgress compaction)
+            implements PartitionCommand {
+
+        /** Of a partition that is not compacted. */
+        public ReplicaRecords(FetchPosition position, BatchBytes batches, long highWatermark, long logStartOffset) {
+            this(position, batches, highWatermark, logStartOffset, CompactionProgress.NONE);
+        }
+    }
 
     /** To a follower: its log is not a beginning of the leader's ({@link FollowerAgreement.Diverging}). */
     record Diverged(FetchPosition position, LogReader.EpochEnd leaders) implements PartitionCommand {}

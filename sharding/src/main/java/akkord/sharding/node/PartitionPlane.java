@@ -83,12 +83,7 @@ final class PartitionPlane {
         Compactor compactor = Compactor.start(
                 context,
                 () -> cache.image().allows(Feature.COMPACTION)
-                        && BackupHolds.of(system).allowCompaction(),
-                partition -> cache.image()
-                        .partition(partition)
-                        .filter(known ->
-                                known.inSyncReplicas().size() < known.replicas().size())
-                        .isPresent());
+                        && BackupHolds.of(system).allowCompaction());
         return new PartitionPlane(settings, context, reconciliation, compactor);
     }
 

@@ -8,6 +8,7 @@ import akkord.actors.partition.core.ReplicaEffect.TruncateTo;
 import akkord.actors.partition.core.ReplicaEvent.Diverged;
 import akkord.actors.partition.core.ReplicaEvent.OutOfRange;
 import akkord.actors.partition.core.ReplicaEvent.Replicated;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.PartitionView.Role;
 import java.util.List;
@@ -34,6 +35,9 @@ final class FollowerState {
     private boolean advancing;
 
     private boolean canWrite = true;
+
+    /** The log may be left from an earlier time as a replica. It is emptied before the next fetch. */
+    private boolean obsolete;
 
     private long notBeforeMillis = Long.MIN_VALUE;
     private int failures;
@@ -68,21 +72,39 @@ final class FollowerState {
         notBeforeMillis = Long.MIN_VALUE;
     }
 
+    /** A log that the controller relies on is kept: it has been elected, or has been in sync. */
+    void checkLog(boolean mayBeObsolete, ReplicaState state) {
+        obsolete = (obsolete || mayBeObsolete) && !state.image().reliesOn(nodeId);
+    }
+
     /**
      * Asks for what comes next, or for nothing any more, if that is not what is awaited already.
      *
      * @param mayFollow whatever the controller's decision
+     * @param compaction of this replica's log
      */
-    void follow(ReplicaState state, boolean mayFollow, long nowMillis, List<ReplicaEffect> effects) {
+    void follow(
+            ReplicaState state,
+            boolean mayFollow,
+            CompactionProgress compaction,
+            long nowMillis,
+            List<ReplicaEffect> effects) {
         if (!mayFollow || !follows(state)) {
             stop(effects);
             return;
         }
         if (cutting || advancing || nowMillis < notBeforeMillis) return;
+        if (obsolete && state.logEndOffset() > 0) {
+            stop(effects);
+            cutting = true;
+            effects.add(new RestartAt(0, "the replica is being added, and its compacted log may be older than that"));
+            return;
+        }
+        obsolete = false;
         if (!rules.mayFetchFrom(state.logEndOffset(), state, durability)) return;
         long start = canWrite ? state.logStartOffset() : FetchPosition.CANNOT_WRITE;
-        FetchPosition position =
-                new FetchPosition(state.leader(), state.leaderEpoch(), state.logEndOffset(), state.lastEpoch(), start);
+        FetchPosition position = new FetchPosition(
+                state.leader(), state.leaderEpoch(), state.logEndOffset(), state.lastEpoch(), start, compaction);
         if (position.equals(awaited)) return;
         awaited = position;
         effects.add(new Follow(position));

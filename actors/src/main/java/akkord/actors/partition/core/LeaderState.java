@@ -64,11 +64,14 @@ final class LeaderState {
         return epochStartOffset;
     }
 
-    void fetched(FollowerFetched fetch, ReplicaState state, long nowMillis) {
+    /** Returns false if the fetch is outdated. */
+    boolean fetched(FollowerFetched fetch, ReplicaState state, long nowMillis) {
+        if (!rules.isOfEpoch(fetch.leaderEpoch(), state) || fetch.fetchOffset() > state.logEndOffset()) return false;
         FollowerProgress before = followers.get(fetch.node());
-        if (before == null || !rules.isOfEpoch(fetch.leaderEpoch(), state)) return;
-        if (fetch.fetchOffset() > state.logEndOffset()) return;
-        followers.put(fetch.node(), before.fetched(fetch, state.logEndOffset(), nowMillis));
+        if (before == null) return true;
+        FollowerProgress after = before.fetched(fetch, state.logEndOffset(), nowMillis);
+        followers.put(fetch.node(), after);
+        return after != before;
     }
 
     void refused(ReplicaEvent.IsrRefused refused, ReplicaState state, long nowMillis) {

@@ -5,6 +5,7 @@ import akkord.actors.partition.core.ReplicaEffect.Flush;
 import akkord.actors.partition.core.ReplicaEffect.HighWatermarkMoved;
 import akkord.actors.partition.core.ReplicaEffect.LeadershipChanged;
 import akkord.actors.partition.core.ReplicaEvent.Assigned;
+import akkord.actors.partition.core.ReplicaEvent.Compacted;
 import akkord.actors.partition.core.ReplicaEvent.CutOff;
 import akkord.actors.partition.core.ReplicaEvent.DamageAnswered;
 import akkord.actors.partition.core.ReplicaEvent.DamageFound;
@@ -26,6 +27,7 @@ import akkord.actors.partition.core.ReplicaEvent.SpaceChanged;
 import akkord.actors.partition.core.ReplicaEvent.StoppedServing;
 import akkord.actors.partition.core.ReplicaEvent.TimePassed;
 import akkord.actors.partition.core.ReplicaEvent.Wrote;
+import akkord.protocol.config.CleanupPolicy;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
@@ -70,11 +72,13 @@ public final class ReplicaCore {
     private final FollowerState follower;
     private final ReopenedReplica reopened;
     private final DamagedReplica damaged;
+    private final ReplicaCompaction compaction;
 
     private ReplicaState state;
     private @Nullable LeaderState leader;
     private boolean flushing;
     private boolean cutOff;
+    private boolean compacts;
 
     /** A flush that was under way when the log was cut says nothing of what came after. */
     private long flushedAtMost = Long.MAX_VALUE;
@@ -103,6 +107,7 @@ public final class ReplicaCore {
         this.follower = new FollowerState(nodeId, durability, times, rules);
         this.reopened = new ReopenedReplica(nodeId, durability, times, rules);
         this.damaged = new DamagedReplica(nodeId, times, rules);
+        this.compaction = new ReplicaCompaction(nodeId, rules);
         this.state = ReplicaState.offline(
                 new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, partition + " is not open yet; try again"));
     }
@@ -130,6 +135,15 @@ public final class ReplicaCore {
     /** How long records may be in the page cache only; holds from the next event on. */
     public void flushAtLeast(long everyMessages, long everyMillis) {
         schedule.set(everyMessages, everyMillis);
+    }
+
+    /** Holds from the next event on. */
+    public void cleanupPolicy(CleanupPolicy policy) {
+        compacts = policy.compacts();
+    }
+
+    public ReplicaCompaction compaction() {
+        return compaction;
     }
 
     /** The refusals that concern the replica, not the bytes. */
@@ -178,7 +192,7 @@ public final class ReplicaCore {
                 && leader != null
                 && leader.hearsOneOf(state.image().eligibleLeaderReplicas(), nowMillis);
         damaged.report(state, heirs, nowMillis, effects);
-        follower.follow(state, reopened.takesPart() && damaged.mayFollow(), nowMillis, effects);
+        follower.follow(state, reopened.takesPart() && damaged.mayFollow(), compaction.own(), nowMillis, effects);
         reopened.report(state, nowMillis, effects);
         return effects;
     }
@@ -195,6 +209,7 @@ public final class ReplicaCore {
         else if (event instanceof OutOfRange outOfRange) follower.outOfRange(outOfRange, effects);
         else if (event instanceof FollowFailed failed) follower.failed(failed.position(), nowMillis);
         else if (event instanceof LogCut cut) onLogCut(cut);
+        else if (event instanceof Compacted compacted) compaction.compacted(compacted.progress(), state);
         else if (event instanceof SpaceChanged space) follower.canWrite(space.enough());
         else if (event instanceof ReturnAnswered answered) onReturnAnswered(answered, effects);
         else if (event instanceof DamageFound found) damaged.found(found);
@@ -207,6 +222,7 @@ public final class ReplicaCore {
         flushedAtMost = Long.MAX_VALUE;
         schedule.opened(opened.flushedOffset());
         follower.reset();
+        compaction.logChanged();
         reopened.opened(state, opened);
         state = state.opened(opened);
     }
@@ -228,6 +244,8 @@ public final class ReplicaCore {
         Role role = image.leader() == nodeId && reopened.takesPart() ? Role.LEADER : Role.FOLLOWER;
         state = state.assigned(role, image, assigned.minInsyncReplicas());
         follower.assigned();
+        follower.checkLog(compacts && rules.mayHaveBeenRemoved(before.image(), image, nodeId), state);
+        compaction.assigned(before, state);
         if (role == Role.LEADER) lead(before);
         else leader = null;
         if (before.leads() && !state.leads()) refuseWaiters(refusals().notLeader(), effects);
@@ -254,7 +272,8 @@ public final class ReplicaCore {
 
     private void onFollowerFetched(FollowerFetched fetched, List<ReplicaEffect> effects) {
         if (leader == null) return;
-        leader.fetched(fetched, state, nowMillis);
+        if (leader.fetched(fetched, state, nowMillis))
+            compaction.followerReported(fetched.node(), fetched.compaction(), state);
         advance(effects);
         if (!state.inSyncReplicas().contains(fetched.node())) proposeIsr(effects);
     }
@@ -292,6 +311,7 @@ public final class ReplicaCore {
     private void onReplicated(Replicated replicated, List<ReplicaEffect> effects) {
         if (!follower.awaits(replicated.position())) return;
         if (replicated.logEndOffset() > state.logEndOffset()) schedule.wrote(nowMillis);
+        compaction.leaderReported(replicated.compaction());
         state = follower.replicated(replicated, state, effects);
     }
 
@@ -323,6 +343,7 @@ public final class ReplicaCore {
 
     private void onLogCut(LogCut cut) {
         follower.cut();
+        compaction.logChanged();
         state = state.cut(cut.logStartOffset(), cut.logEndOffset(), cut.lastEpoch());
         schedule.opened(state.flushedOffset());
         if (flushing) flushedAtMost = Math.min(flushedAtMost, cut.logEndOffset());

@@ -3,6 +3,7 @@ package akkord.actors.partition.core;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.LogReader.EpochEnd;
 import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
@@ -47,6 +48,9 @@ public sealed interface ReplicaEvent {
     record RecordsDeleted(long logStartOffset, long upToOffset, long deadlineMillis, Reply<DeleteRecordsResult> replyTo)
             implements ReplicaEvent {}
 
+    /** The compaction progress of this replica's log has changed. */
+    record Compacted(CompactionProgress progress) implements ReplicaEvent {}
+
     /** Nothing but time. */
     record TimePassed() implements ReplicaEvent {}
 
@@ -57,8 +61,20 @@ public sealed interface ReplicaEvent {
     record StoppedServing(Refusal why) implements ReplicaEvent {}
 
     /** To a leader: see {@link akkord.protocol.partition.PartitionCommand.FollowerFetched}. */
-    record FollowerFetched(int node, long nodeEpoch, int leaderEpoch, long fetchOffset, long logStartOffset)
-            implements ReplicaEvent {}
+    record FollowerFetched(
+            int node,
+            long nodeEpoch,
+            int leaderEpoch,
+            long fetchOffset,
+            long logStartOffset,
+            CompactionProgress compaction)
+            implements ReplicaEvent {
+
+        /** Of a log that is not compacted. */
+        public FollowerFetched(int node, long nodeEpoch, int leaderEpoch, long fetchOffset, long logStartOffset) {
+            this(node, nodeEpoch, leaderEpoch, fetchOffset, logStartOffset, CompactionProgress.NONE);
+        }
+    }
 
     /** The controller's answer to {@link ReplicaEffect.ProposeIsr}: no. (A yes comes as {@link Assigned}.) */
     record IsrRefused(int partitionEpoch, ErrorCode why) implements ReplicaEvent {}
@@ -92,10 +108,27 @@ public sealed interface ReplicaEvent {
      * @param lastEpoch leader epoch of the last record of the log now
      * @param highWatermark the leader's
      * @param leaderLogStartOffset the leader's
+     * @param compaction of all replicas, as the leader knows it
      */
     record Replicated(
-            FetchPosition position, long logEndOffset, int lastEpoch, long highWatermark, long leaderLogStartOffset)
-            implements ReplicaEvent {}
+            FetchPosition position,
+            long logEndOffset,
+            int lastEpoch,
+            long highWatermark,
+            long leaderLogStartOffset,
+            CompactionProgress compaction)
+            implements ReplicaEvent {
+
+        /** Of a partition that is not compacted. */
+        public Replicated(
+                FetchPosition position,
+                long logEndOffset,
+                int lastEpoch,
+                long highWatermark,
+                long leaderLogStartOffset) {
+            this(position, logEndOffset, lastEpoch, highWatermark, leaderLogStartOffset, CompactionProgress.NONE);
+        }
+    }
 
     /**
      * A follower's log is not a beginning of the leader's.

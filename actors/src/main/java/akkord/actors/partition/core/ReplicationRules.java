@@ -2,6 +2,7 @@ package akkord.actors.partition.core;
 
 import akkord.actors.partition.core.ReplicaEvent.Diverged;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;
 import java.util.Collection;
 import java.util.Set;
@@ -93,6 +94,23 @@ class ReplicationRules {
     /** A replica that waits to hear whether its log is needed must not become needed meanwhile. */
     boolean mayFollowWhileItAsks() {
         return false;
+    }
+
+    /** Tombstones and markers are removed by what the replicas have reported: to be in sync does not mean to be compacted. */
+    CompactionProgress compactedByAll(CompactionProgress reported, ReplicaState leader) {
+        return reported;
+    }
+
+    /**
+     * Whether the node may have been removed from the replicas and added again between two decisions, so that its log is left from
+     * before. The others have not waited for that log when they removed tombstones. Removing a replica begins a new leader epoch.
+     *
+     * @param before the previous decision that this process knows; its epochs are -1 if there is none
+     */
+    boolean mayHaveBeenRemoved(PartitionImage before, PartitionImage decided, int node) {
+        if (!decided.addingReplicas().contains(node) || decided.reliesOn(node)) return false;
+        if (!before.replicas().contains(node)) return true;
+        return decided.leaderEpoch() != before.leaderEpoch() && decided.partitionEpoch() > before.partitionEpoch() + 1;
     }
 
     /** News of a fetch in an older epoch says nothing of the present one, and of a newer one this leader knows nothing. */

@@ -73,7 +73,7 @@ public final class WaitingReaders {
         if (offset > before && committed.size() > 0) committed.offer(readable.between(before, offset));
     }
 
-    /** The log begins or ends elsewhere than before. */
+    /** Wakes the followers: the log start, the log end or the compaction progress has changed. */
     public void logMoved() {
         followers.completeAll();
     }

@@ -3,6 +3,7 @@ package akkord.actors.partition.storage;
 import akkord.persistence.folders.PlacedLog;
 import akkord.persistence.log.producers.ProducerTable;
 import akkord.protocol.config.TopicSettings;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.LogReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,6 +60,9 @@ public interface ReplicaLog {
 
     /** Retention and rolling by age. Nothing at or above {@code lastStableOffset} goes. Returns segments deleted. */
     int clean(long nowMillis, long lastStableOffset) throws IOException;
+
+    /** How far this log is compacted. */
+    CompactionProgress compactionProgress();
 
     /** Whether so many bytes more would fit on its disk; found out by writing as many, and taking them away again. */
     boolean hasSpaceFor(long bytes);

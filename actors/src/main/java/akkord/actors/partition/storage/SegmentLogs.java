@@ -11,6 +11,7 @@ import akkord.persistence.log.producers.ProducerTable;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.LogReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -166,6 +167,11 @@ public record SegmentLogs(NodeLogs logs) implements ReplicaLogs {
         @Override
         public int clean(long nowMillis, long highWatermark) throws IOException {
             return placed.log().clean(nowMillis, highWatermark);
+        }
+
+        @Override
+        public CompactionProgress compactionProgress() {
+            return placed.log().compaction().progress();
         }
 
         @Override

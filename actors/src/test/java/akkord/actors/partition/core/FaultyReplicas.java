@@ -3,6 +3,7 @@ package akkord.actors.partition.core;
 import akkord.actors.partition.core.ReplicaEvent.Diverged;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;
 import java.util.Collection;
 import java.util.Set;
@@ -29,8 +30,14 @@ public final class FaultyReplicas {
         LEADS_ON_WHEN_REOPENED,
         ANSWER_COUNTS_WHEN_LESS_IS_ASKED_FOR_SINCE,
         RETURNS_BEFORE_THE_METADATA_SAY,
+        IN_SYNC_COUNTS_AS_COMPACTED,
+        OBSOLETE_COMPACTED_LOG_CONTINUED,
         COPIED_ANEW_WHILE_IT_IS_NEEDED,
         FOLLOWS_WHILE_IT_ASKS_TO_BE_COPIED_ANEW;
+
+        public boolean isOfCompaction() {
+            return this == IN_SYNC_COUNTS_AS_COMPACTED || this == OBSOLETE_COMPACTED_LOG_CONTINUED;
+        }
 
         /** Whether it takes damaged logs to show it. */
         public boolean isOfDamage() {
@@ -141,6 +148,22 @@ public final class FaultyReplicas {
                 new ReplicationRules() {
                     @Override
                     boolean returnsOnlyAsTheMetadataSay() {
+                        return false;
+                    }
+                };
+            case IN_SYNC_COUNTS_AS_COMPACTED ->
+                new ReplicationRules() {
+                    @Override
+                    CompactionProgress compactedByAll(CompactionProgress reported, ReplicaState leader) {
+                        boolean allInSync = leader.inSyncReplicas()
+                                .containsAll(leader.image().replicas());
+                        return allInSync ? new CompactionProgress(Long.MAX_VALUE, 0) : CompactionProgress.NONE;
+                    }
+                };
+            case OBSOLETE_COMPACTED_LOG_CONTINUED ->
+                new ReplicationRules() {
+                    @Override
+                    boolean mayHaveBeenRemoved(PartitionImage before, PartitionImage decided, int node) {
                         return false;
                     }
                 };

@@ -73,6 +73,11 @@ public record Cleanable(long from, long below, long dirtyBytes, long cleanBytes,
         return first > 0 && first < nowMillis - settings.maxLagMillis();
     }
 
+    /** The same for a pass that ends at {@code offset}, which may lie inside a segment. */
+    public Cleanable upTo(long offset) {
+        return new Cleanable(from, offset, dirtyBytes, cleanBytes, overdue);
+    }
+
     /** Of what could be compacted, the share that was not. */
     public double dirtyRatio() {
         return dirtyBytes == 0 ? 0 : (double) dirtyBytes / (dirtyBytes + cleanBytes);

@@ -7,15 +7,17 @@ import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.RecordSieve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one pass leaves of each batch; to be asked of all in the order of the log, from its start. A record goes when its key has
- * a later one, when its transaction was aborted, or when it is a deletion whose time is over. A batch without records stays as
- * long as its producer may be known again by it, and a marker as long as there is a batch of its transaction, and then for the
- * time that deletions have. Used by one thread.
+ * Decides what one compaction pass keeps of each batch. Call it for every batch in log order, from the log's start, on one thread.
+ *
+ * <ul>
+ *   <li>A record is removed if its key has a later record, or if its transaction was aborted.
+ *   <li>A batch that stays loses its transactional attribute, so that it no longer depends on its marker.
+ *   <li>A batch without records stays while it is needed to recognise its producer's retries.
+ *   <li>A tombstone or marker is removed when it has expired and every replica has compacted past it.
+ * </ul>
  */
 public final class Survivors {
 
@@ -29,8 +31,10 @@ public final class Survivors {
         GONE
     }
 
-    /** The smallest records, each a deletion, grow by less than two thirds. */
+    /** A delete horizon makes the smallest tombstones grow by less than two thirds. */
     private static final long GROWING_BYTES_MAX = Integer.MAX_VALUE / 5L * 3;
+
+    private static final long ALL_READ = Long.MAX_VALUE;
 
     private final KeyOffsets keys;
     private final long mappedBelow;
@@ -38,22 +42,31 @@ public final class Survivors {
     private final RecordSieve sieve;
     private final long nowMillis;
     private final long horizonMillis;
-    private final boolean keepsDeletions;
-
-    /** By producer, where its last batch in a transaction stands that stays, until the next marker. */
-    private final Map<Long, Long> inTransaction = new HashMap<>();
+    private final long compactedByAllBelow;
 
     private boolean mayGrow = true;
 
-    private long unreadableFrom = Long.MAX_VALUE;
+    /** The first batch that could not be read. It may depend on any later tombstone or marker, so all of those stay. */
+    private long unreadableFrom = ALL_READ;
 
-    private boolean deletionsGo;
+    /** The offset after the last tombstone or marker that has expired and stays only for other replicas. */
+    private long heldBelow;
+
+    /** The offset after the last tombstone or marker that has not expired, and the latest horizon among those. */
+    private long unexpiredBelow;
+
+    private long unexpiredUntilMillis;
+
+    /** The delete horizon that the current batch had before this pass, or {@link RecordSieve#NO_HORIZON}. */
+    private long batchHorizonMillis;
+
     private ByteBuffer changed = ByteBuffer.allocate(0);
 
     /**
-     * @param mappedBelow {@code keys} know all records below it that were not compacted before; those from it on stay
-     * @param deleteRetentionMillis so long a deletion can be read at least
-     * @param keepsDeletions and markers, even those whose time is over
+     * @param mappedBelow {@code keys} has all dirty records below this offset; records from it on stay. At most the last stable
+     *     offset
+     * @param deleteRetentionMillis tombstones and markers stay at least this long after the pass that first sees them
+     * @param compactedByAllBelow every replica has compacted below this offset; tombstones and markers from it on stay
      */
     public Survivors(
             KeyOffsets keys,
@@ -62,8 +75,7 @@ public final class Survivors {
             RecordSieve sieve,
             long nowMillis,
             long deleteRetentionMillis,
-            boolean keepsDeletions) {
-        this.keepsDeletions = keepsDeletions;
+            long compactedByAllBelow) {
         this.keys = keys;
         this.mappedBelow = mappedBelow;
         this.producers = producers;
@@ -71,11 +83,12 @@ public final class Survivors {
         this.nowMillis = nowMillis;
         boolean endless = deleteRetentionMillis > Long.MAX_VALUE - nowMillis;
         this.horizonMillis = endless ? Long.MAX_VALUE : nowMillis + deleteRetentionMillis;
+        this.compactedByAllBelow = compactedByAllBelow;
     }
 
     /**
-     * What comes next is to become one segment, and has so many bytes now. To note how long deletions stay takes room, and a
-     * segment cannot be larger than 2 GiB: in one that is almost as large they stay until it is smaller.
+     * Announces that the next batches, {@code bytes} in all, become one segment. Delete horizons take room and a segment cannot
+     * exceed 2 GiB, so tombstones in a segment of almost that size get no horizon until it has shrunk.
      */
     public void intoOneSegment(long bytes) {
         mayGrow = bytes <= GROWING_BYTES_MAX;
@@ -83,100 +96,115 @@ public final class Survivors {
 
     /**
      * @param batches backed by an array from its beginning
-     * @param at where a whole batch with a right checksum begins
-     * @param aborted whether it is of an aborted transaction
+     * @param at the position of a whole batch with a valid checksum
+     * @param aborted whether the batch belongs to an aborted transaction
      */
     public Left of(ByteBuffer batches, int at, boolean aborted) throws IOException {
+        if (RecordBatch.baseOffset(batches, at) >= mappedBelow) return Left.SAME;
+        batchHorizonMillis = RecordBatch.hasDeleteHorizon(batches, at)
+                ? RecordBatch.baseTimestamp(batches, at)
+                : RecordSieve.NO_HORIZON;
         if (RecordBatch.isControl(batches, at)) return ofMarker(batches, at);
-        Left left = RecordBatch.baseOffset(batches, at) >= mappedBelow ? Left.SAME : ofRecords(batches, at, aborted);
-        if (left != Left.GONE) stays(batches, at);
-        return left;
+        if (aborted || RecordBatch.recordCount(batches, at) == 0) return withoutRecords(batches, at);
+        return ofRecords(batches, at);
     }
 
-    /**
-     * The first batch that could not be read; {@link Long#MAX_VALUE}: there was none. It may hold what a later deletion has
-     * deleted, and would be back without that.
-     */
-    public long unreadableFrom() {
-        return unreadableFrom;
-    }
-
-    /** Good until the next question. */
+    /** Valid until the next call of {@link #of}. */
     public ByteBuffer changed() {
         return changed;
     }
 
-    /** What stays even of a batch that is gone, when it is the last of a segment: its header, or all of a marker. */
+    /** What stays of a removed batch that is the last of its segment: its header, or all of a marker. */
     public ByteBuffer remainder(ByteBuffer batches, int at) {
-        if (RecordBatch.isControl(batches, at)) {
-            int size = RecordBatch.sizeInBytes(batches, at);
-            return ByteBuffer.allocate(size).put(0, batches, at, size);
-        }
-        stays(batches, at);
-        return RecordSieve.emptied(batches, at);
+        return RecordBatch.isControl(batches, at)
+                ? copy(batches, at)
+                : outsideTransaction(RecordSieve.emptied(batches, at));
     }
 
-    private void stays(ByteBuffer batches, int at) {
-        if (RecordBatch.isTransactional(batches, at))
-            inTransaction.put(RecordBatch.producerId(batches, at), RecordBatch.baseOffset(batches, at));
+    /** The state of the log once all batches have been decided and written. */
+    public CompactionState state() {
+        long cleanBelow = Math.min(mappedBelow, unreadableFrom);
+        if (heldBelow > 0) return new CompactionState(mappedBelow, cleanBelow, heldBelow, nowMillis);
+        return new CompactionState(mappedBelow, cleanBelow, unexpiredBelow, unexpiredUntilMillis);
     }
 
-    private Left ofRecords(ByteBuffer batches, int at, boolean aborted) throws IOException {
-        boolean empty = RecordBatch.recordCount(batches, at) == 0;
-        if (!empty && !aborted) {
-            deletionsGo = unreadableFrom == Long.MAX_VALUE
-                    && RecordBatch.hasDeleteHorizon(batches, at)
-                    && isOver(batches, at);
-            ByteBuffer sifted = sifted(batches, at);
-            if (sifted == null) return Left.SAME;
-            changed = sifted;
-            if (RecordBatch.recordCount(sifted, 0) > 0) return Left.CHANGED;
-        }
-        if (!producers.need(RecordBatch.baseOffset(batches, at))) return Left.GONE;
-        if (empty) return Left.SAME;
-        changed = RecordSieve.emptied(batches, at);
-        return Left.CHANGED;
-    }
-
-    /** One that was written so that nobody can read it, or would take too much memory, stays as it is. */
-    private @Nullable ByteBuffer sifted(ByteBuffer batches, int at) throws IOException {
-        long horizon = mayGrow ? horizonMillis : RecordSieve.NO_HORIZON;
+    /** A batch that is malformed, or too large to decompress, stays as it is. */
+    private Left ofRecords(ByteBuffer batches, int at) throws IOException {
+        if (!batches.hasArray()) return unreadable(batches, at);
+        @Nullable ByteBuffer sifted;
         try {
-            if (batches.hasArray()) return sieve.sift(batches, at, this::stays, horizon);
-        } catch (BatchTooLargeException | DamagedBatchException unreadable) {
-            // it stays
+            sifted = sieve.sift(batches, at, this::keeps, mayGrow ? horizonMillis : RecordSieve.NO_HORIZON);
+        } catch (BatchTooLargeException | DamagedBatchException cannotRead) {
+            return unreadable(batches, at);
         }
-        unreadableFrom = Math.min(unreadableFrom, RecordBatch.baseOffset(batches, at));
-        return null;
+        if (sifted == null) return withAllRecords(batches, at);
+        if (RecordBatch.recordCount(sifted, 0) == 0) return withoutRecords(batches, at);
+        return changedTo(outsideTransaction(sifted));
     }
 
-    private boolean stays(byte[] bytes, int keyAt, int keyBytes, long offset, boolean hasValue) {
+    private Left unreadable(ByteBuffer batches, int at) {
+        unreadableFrom = Math.min(unreadableFrom, RecordBatch.baseOffset(batches, at));
+        return Left.SAME;
+    }
+
+    private Left withAllRecords(ByteBuffer batches, int at) {
+        return RecordBatch.isTransactional(batches, at) ? changedTo(outsideTransaction(copy(batches, at))) : Left.SAME;
+    }
+
+    private Left withoutRecords(ByteBuffer batches, int at) {
+        if (!producers.need(RecordBatch.baseOffset(batches, at))) return Left.GONE;
+        return RecordBatch.recordCount(batches, at) == 0
+                ? withAllRecords(batches, at)
+                : changedTo(remainder(batches, at));
+    }
+
+    private boolean keeps(byte[] bytes, int keyAt, int keyBytes, long offset, boolean hasValue) {
         if (offset >= mappedBelow) return true;
-        if (keyBytes < 0) return false;
-        return keys.latest(bytes, keyAt, keyBytes) <= offset && (hasValue || !deletionsGo);
+        if (keyBytes < 0 || keys.latest(bytes, keyAt, keyBytes) > offset) return false;
+        return hasValue || keepsUntilExpiry(offset);
     }
 
     private Left ofMarker(ByteBuffer batches, int at) {
         if (!MarkerBatch.is(batches, at)) return Left.SAME;
-        long producerId = RecordBatch.producerId(batches, at);
-        long firstOffset = MarkerBatch.firstOffset(batches, at);
-        Long last = inTransaction.remove(producerId);
-        boolean hasBatches = last != null && (firstOffset == MarkerBatch.NONE || last >= firstOffset);
-        if (hasBatches || RecordBatch.baseOffset(batches, at) >= mappedBelow) return Left.SAME;
-        if (!RecordBatch.hasDeleteHorizon(batches, at)) {
-            int size = RecordBatch.sizeInBytes(batches, at);
-            changed = ByteBuffer.allocate(size).put(0, batches, at, size);
-            RecordBatch.setDeleteHorizon(changed, 0, horizonMillis);
-            RecordBatch.setMaxTimestamp(changed, 0, RecordBatch.maxTimestamp(batches, at));
-            return Left.CHANGED;
-        }
-        return isOver(batches, at) && !producers.needMarker(producerId, MarkerBatch.number(batches, at))
-                ? Left.GONE
-                : Left.SAME;
+        boolean needed = producers.needMarker(RecordBatch.producerId(batches, at), MarkerBatch.number(batches, at));
+        if (!needed && !keepsUntilExpiry(RecordBatch.baseOffset(batches, at))) return Left.GONE;
+        if (RecordBatch.hasDeleteHorizon(batches, at)) return Left.SAME;
+        ByteBuffer dated = copy(batches, at);
+        RecordBatch.setDeleteHorizon(dated, 0, horizonMillis);
+        RecordBatch.setMaxTimestamp(dated, 0, RecordBatch.maxTimestamp(batches, at));
+        return changedTo(dated);
     }
 
-    /** Of a batch that says how long its deletions stay. */
-    private boolean isOver(ByteBuffer batches, int at) {
-        return !keepsDeletions && RecordBatch.baseTimestamp(batches, at) <= nowMillis;
+    /** Whether the tombstone or marker at {@code offset}, in the current batch, stays. If so, notes what it waits for. */
+    private boolean keepsUntilExpiry(long offset) {
+        if (unreadableFrom != ALL_READ) return true;
+        boolean hasHorizon = batchHorizonMillis != RecordSieve.NO_HORIZON;
+        if (hasHorizon && batchHorizonMillis <= nowMillis) {
+            if (offset < compactedByAllBelow) return false;
+            heldBelow = offset + 1;
+        } else if (hasHorizon || mayGrow) {
+            unexpiredBelow = offset + 1;
+            unexpiredUntilMillis = Math.max(unexpiredUntilMillis, hasHorizon ? batchHorizonMillis : horizonMillis);
+        }
+        return true;
+    }
+
+    private Left changedTo(ByteBuffer batch) {
+        changed = batch;
+        return Left.CHANGED;
+    }
+
+    /**
+     * Replicas remove the last batch of a committed transaction at different times. Without the attribute, a batch that is copied
+     * from one replica does not open a transaction whose marker another replica has removed.
+     */
+    private static ByteBuffer outsideTransaction(ByteBuffer batch) {
+        if (RecordBatch.isTransactional(batch, 0)) RecordBatch.clearTransactional(batch, 0);
+        return batch;
+    }
+
+    private static ByteBuffer copy(ByteBuffer batches, int at) {
+        int size = RecordBatch.sizeInBytes(batches, at);
+        return ByteBuffer.allocate(size).put(0, batches, at, size);
     }
 }

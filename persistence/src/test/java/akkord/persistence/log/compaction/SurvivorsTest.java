@@ -27,7 +27,7 @@ class SurvivorsTest {
             new RecordSieve(1 << 20),
             System.currentTimeMillis(),
             DAY_MILLIS,
-            false);
+            Long.MAX_VALUE);
 
     /** As small as records can be, and of long ago. */
     private static ByteBuffer deletions() {

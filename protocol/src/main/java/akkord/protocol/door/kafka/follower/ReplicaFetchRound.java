@@ -5,6 +5,7 @@ import akkord.protocol.door.kafka.fetch.FetchContext;
 import akkord.protocol.door.kafka.fetch.FetchRound;
 import akkord.protocol.door.kafka.fetch.FetchTerms;
 import akkord.protocol.door.kafka.handler.Leaders;
+import akkord.protocol.door.kafka.peer.CompactionTag;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
@@ -131,29 +132,35 @@ final class ReplicaFetchRound {
                 continue;
             }
             PartitionView view = leader.view();
-            reads.add(new Read(target, offsets(target, view)));
+            reads.add(new Read(target, offsets(target, leader)));
             if (view.highWatermark() >= view.logEndOffset()) all.remove();
         }
     }
 
     /** Says for idle followers that they are where they were. */
     void tellOfIdle(List<ReplicaTarget> idle) {
-        for (ReplicaTarget target : idle)
-            if (find(target) instanceof Leaders.Found.Leader leader) tell(leader, target.wanted());
+        for (ReplicaTarget target : idle) {
+            if (!(find(target) instanceof Leaders.Found.Leader leader)) continue;
+            tell(leader, target.wanted());
+            // A watch misses a change between the read and its registration.
+            if (target.lacksCompaction(leader.partition().compaction())) session.again(target);
+        }
     }
 
     private Leaders.Found find(ReplicaTarget target) {
         return leaders.find(target.key(), target.wanted().currentLeaderEpoch());
     }
 
-    private static PartitionData offsets(ReplicaTarget target, PartitionView view) {
-        return new PartitionData()
+    private static PartitionData offsets(ReplicaTarget target, Leaders.Found.Leader leader) {
+        PartitionView view = leader.view();
+        PartitionData data = new PartitionData()
                 .setPartitionIndex(target.key().partition())
                 .setHighWatermark(view.highWatermark())
                 .setLastStableOffset(view.lastStableOffset())
                 .setLogStartOffset(view.logStartOffset())
                 .setAbortedTransactions(null)
                 .setRecords(MemoryRecords.EMPTY);
+        return CompactionTag.write(data, leader.partition().compaction());
     }
 
     private PartitionData read(ReplicaTarget target) {
@@ -164,7 +171,7 @@ final class ReplicaFetchRound {
         MetadataImage image = context.metadata().image();
         PartitionImage partition = image.partition(leader.view().partition()).orElse(null);
         if (partition == null || !isReplica(image, partition)) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
-        PartitionData data = offsets(target, leader.view());
+        PartitionData data = offsets(target, leader);
         FollowerAgreement agreement = agreement(leader, target.wanted());
         boolean agreed = agreement == FollowerAgreement.Agreed.AGREED;
         if (!agreed && !stillLeads(leader)) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
@@ -174,6 +181,7 @@ final class ReplicaFetchRound {
         if (moved) tell(leader, target.wanted());
         // whoever had them deleted waits for this follower, which may have nothing else to hear of for days
         if (target.lacksLogStart(leader.view().logStartOffset())) urgent = true;
+        if (target.lacksCompaction(leader.partition().compaction())) urgent = true;
         if (!partition.inSyncReplicas().contains(session.node()))
             return catchUp(image, partition, leader, target, data);
         target.caughtUp();
@@ -257,7 +265,8 @@ final class ReplicaFetchRound {
                         session.nodeEpoch(),
                         leader.view().leaderEpoch(),
                         wanted.fetchOffset(),
-                        wanted.logStartOffset()));
+                        wanted.logStartOffset(),
+                        CompactionTag.read(wanted)));
     }
 
     /** An empty slice: there is nothing yet, or no room for it in this answer. */

@@ -2,6 +2,8 @@ package akkord.protocol.door.kafka.follower;
 
 import akkord.protocol.door.kafka.fetch.SentOffsets;
 import akkord.protocol.door.kafka.handler.PartitionKey;
+import akkord.protocol.door.kafka.peer.CompactionTag;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.PendingFetch;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -12,6 +14,8 @@ final class ReplicaTarget {
 
     private final PartitionKey key;
     private final SentOffsets sent = new SentOffsets();
+    private CompactionProgress sentCompaction = CompactionProgress.NONE;
+    private boolean sentRecords;
     private FetchPartition wanted;
     private boolean moved = true;
     private @Nullable PendingFetch watch;
@@ -38,6 +42,8 @@ final class ReplicaTarget {
         wanted = newer;
         moved = true;
         sent.followerMoved();
+        // The follower may have dropped the last response. Only one with records is requested again.
+        if (!sentRecords) sentCompaction = CompactionProgress.NONE;
     }
 
     /** Whether the follower has named it since this was last asked: its leader is to hear of that, once. */
@@ -64,6 +70,11 @@ final class ReplicaTarget {
         return wanted.logStartOffset() < logStart && sent.lacksLogStart(logStart);
     }
 
+    /** Whether the follower has yet to be sent this progress of all replicas. */
+    boolean lacksCompaction(CompactionProgress ofAll) {
+        return !ofAll.equals(sentCompaction);
+    }
+
     /** Its partition tells {@code pending} when there is more. */
     void watch(PendingFetch pending) {
         watch = pending;
@@ -86,8 +97,12 @@ final class ReplicaTarget {
 
     /** Whether an answer must hold {@code data}; remembers it as told if so. */
     boolean isNews(PartitionData data) {
-        if (data.records() != null && data.records().sizeInBytes() > 0) givenFrom = wanted.fetchOffset();
-        return sent.isNews(data);
+        sentRecords = data.records() != null && data.records().sizeInBytes() > 0;
+        if (sentRecords) givenFrom = wanted.fetchOffset();
+        CompactionProgress compaction = CompactionTag.read(data);
+        boolean compactionChanged = lacksCompaction(compaction);
+        sentCompaction = compaction;
+        return sent.isNews(data) || compactionChanged;
     }
 
     /** The follower is not in sync. */

@@ -2,6 +2,7 @@ package akkord.protocol.door.kafka.replica;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.door.kafka.peer.CompactionTag;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.LogReader.EpochEnd;
@@ -45,7 +46,9 @@ final class AnswerDelivery {
         }
         BatchBytes batches = batches(data, frame);
         boolean empty = !batches.buffer().hasRemaining();
-        follower.replica().tell(new ReplicaRecords(asked, batches, data.highWatermark(), data.logStartOffset()));
+        follower.replica()
+                .tell(new ReplicaRecords(
+                        asked, batches, data.highWatermark(), data.logStartOffset(), CompactionTag.read(data)));
         return empty ? FollowedPartition.Stage.ASKED : FollowedPartition.Stage.GIVEN;
     }
 

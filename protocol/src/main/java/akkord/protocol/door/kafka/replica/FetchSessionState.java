@@ -1,6 +1,7 @@
 package akkord.protocol.door.kafka.replica;
 
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.door.kafka.peer.CompactionTag;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -87,14 +88,16 @@ final class FetchSessionState {
             forgotten.remove(key);
             topics.computeIfAbsent(key.topic(), topic -> new FetchTopic().setTopicId(wire(topic)))
                     .partitions()
-                    .add(new FetchPartition()
-                            .setPartition(key.partition())
-                            .setCurrentLeaderEpoch(followed.position().leaderEpoch())
-                            .setFetchOffset(followed.position().fetchOffset())
-                            .setLogStartOffset(followed.position().logStartOffset())
-                            .setLastFetchedEpoch(followed.position().lastFetchedEpoch())
-                            .setPartitionMaxBytes(
-                                    followed.portion() > 0 ? followed.portion() : settings.partitionBytesMax()));
+                    .add(CompactionTag.write(
+                            new FetchPartition()
+                                    .setPartition(key.partition())
+                                    .setCurrentLeaderEpoch(followed.position().leaderEpoch())
+                                    .setFetchOffset(followed.position().fetchOffset())
+                                    .setLogStartOffset(followed.position().logStartOffset())
+                                    .setLastFetchedEpoch(followed.position().lastFetchedEpoch())
+                                    .setPartitionMaxBytes(
+                                            followed.portion() > 0 ? followed.portion() : settings.partitionBytesMax()),
+                            followed.position().compaction()));
         }
         return new ArrayList<>(topics.values());
     }
