@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 class ReplicatedCompactionTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = 300;
 
     @Test
     void noReplicaShowsADeletedKeyOrAnAbortedRecord() {

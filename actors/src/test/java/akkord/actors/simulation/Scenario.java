@@ -34,7 +34,8 @@ record Scenario(
                 world.chance(0.5) ? 0 : world.random.nextDouble() * 0.1,
                 world.between(5, 60),
                 world.chance(0.8) ? world.between(5, 40) : world.between(100, 400),
-                world.between(2, 12),
+                // replicas need some calm to agree on their compaction
+                kind == Kind.COMPACTION ? world.between(1, 3) : world.between(2, 12),
                 world.between(2_000, 6_000));
     }
 

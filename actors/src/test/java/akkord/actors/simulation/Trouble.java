@@ -54,12 +54,36 @@ final class Trouble {
 
     /** Makes a replica copy the log from the start: by a move, or because its disk is wiped. */
     private void copyAnew() {
-        world.after(world.between(100, 900), () -> {
+        world.after(world.between(400, 1_800), () -> {
             if (over) return;
             SimulatedNode node = victim();
-            if (world.chance(0.8)) reassign();
+            if (world.chance(0.5)) reassign();
+            else if (world.chance(0.5)) replaceAndBringBack(node);
             else if (node.isAlive() && mayLackRecords(node)) wipe(node);
+            if (world.chance(0.5)) world.after(world.between(100, 600), this::changeLeader);
             copyAnew();
+        });
+    }
+
+    private void changeLeader() {
+        int leader = simulation.truth.partition().leader();
+        if (!over && leader != PartitionImage.NO_LEADER) suspect(simulation.node(leader));
+    }
+
+    /** The node is down while its replica is removed and added again, so it returns with its old log. */
+    private void replaceAndBringBack(SimulatedNode node) {
+        List<Integer> before = simulation.truth.partition().targetReplicas();
+        List<Integer> others = before.stream().filter(id -> id != node.id).toList();
+        if (!node.isAlive() || others.size() == before.size() || others.size() < 2 || behind.size() > 1) return;
+        leastMinInSync = Math.min(leastMinInSync, others.size());
+        node.crash(false);
+        int process = node.process();
+        reassign(others);
+        world.after(world.between(500, 1_500), () -> {
+            if (!over) reassign(before);
+            world.after(100, () -> {
+                if (!node.isAlive() && node.process() == process) node.start();
+            });
         });
     }
 
@@ -71,7 +95,7 @@ final class Trouble {
 
     /** Of as many replicas at a time as may lack something, and rather often. */
     private void rot() {
-        world.after(world.between(50, 900), () -> {
+        world.after(world.between(50, simulation.kind == Kind.COMPACTION ? 4_000 : 900), () -> {
             if (over) return;
             SimulatedNode node = victim();
             if (node.holdsReplica() && mayLackRecords(node)) {
@@ -253,6 +277,11 @@ final class Trouble {
         Collections.shuffle(all, new Random(world.random.nextLong()));
         @Nullable
         List<Integer> target = world.chance(0.3) ? null : List.copyOf(all.subList(0, simulation.scenario.replicas()));
+        reassign(target);
+    }
+
+    /** @param target null cancels the reassignment */
+    private void reassign(@Nullable List<Integer> target) {
         world.tell(() -> "the replicas are to be " + target);
         simulation.controllers.submit(
                 new AlterReassignments(List.of(new Reassignment(SimulatedNode.PARTITION, target)), null), answer -> {});
