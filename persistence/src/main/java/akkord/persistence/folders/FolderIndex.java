@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,9 @@ final class FolderIndex {
     /** Whose logs were asked for, whether they could be opened or not. */
     private final Map<TopicPartition, TopicId> asked = new ConcurrentHashMap<>();
 
+    /** The folder of each log that was opened. An entry stays when the log is closed. */
+    private final Map<TopicPartition, Volume> opened = new ConcurrentHashMap<>();
+
     /** Where the next log of a partition is to be made. */
     private final Map<TopicPartition, Path> preferred = new ConcurrentHashMap<>();
 
@@ -38,6 +42,29 @@ final class FolderIndex {
 
     List<Volume> all() {
         return folders;
+    }
+
+    /** The logs of the folders that have not failed. */
+    List<LogEnvironment> usable() {
+        return folders.stream()
+                .filter(folder -> folder.failure() == null)
+                .flatMap(folder -> Stream.ofNullable(folder.logsLeft()))
+                .toList();
+    }
+
+    Volume at(Path path) throws IOException {
+        for (Volume folder : folders) if (folder.path.equals(path)) return folder;
+        throw new IOException(path + " is none of this node's folders");
+    }
+
+    void opened(TopicPartition partition, Volume folder) {
+        opened.put(partition, folder);
+    }
+
+    /** Null if the log was never opened, or has been deleted. */
+    @Nullable
+    Volume lastOpenedIn(TopicPartition partition) {
+        return opened.get(partition);
     }
 
     /**
@@ -106,6 +133,7 @@ final class FolderIndex {
     /** From here on the log is there, whatever ends the node. After an exception that is known with the next start. */
     void moved(TopicPartition partition, TopicId topicId, Volume to) throws IOException {
         places.put(partition, topicId, to.id);
+        opened.put(partition, to);
     }
 
     /** A log was opened in {@code here}: what a move has left of it in others goes. */
@@ -123,6 +151,7 @@ final class FolderIndex {
 
     /** Removes the files of a log that is not open, and forgets it. */
     void delete(TopicPartition partition) throws IOException {
+        opened.remove(partition);
         TopicId topicId = asked.get(partition);
         for (Volume folder : folders) {
             if (folder.failure() != null) continue;
@@ -134,6 +163,7 @@ final class FolderIndex {
 
     /** Its files are gone. */
     void deleted(TopicPartition partition, TopicId topicId) throws IOException {
+        opened.remove(partition);
         asked.remove(partition, topicId);
         for (Volume folder : folders) {
             folder.forget(partition);

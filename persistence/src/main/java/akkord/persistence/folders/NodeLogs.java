@@ -2,7 +2,6 @@ package akkord.persistence.folders;
 
 import akkord.persistence.log.DamageListener;
 import akkord.persistence.log.LogCompaction;
-import akkord.persistence.log.LogCopy;
 import akkord.persistence.log.LogEnvironment;
 import akkord.persistence.log.PartitionLog;
 import akkord.persistence.log.ScrubSettings;
@@ -14,6 +13,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.LogFolders;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,30 +28,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All logs of a node, in all its folders. Each folder keeps what is known of its own logs; one that fails takes nothing with it
- * but these. Any thread.
+ * The logs of a node, in all its folders. Each folder has its own checkpoints, so a failed folder takes only its own logs offline.
+ * {@link FolderIndex} finds a log's folder, {@link LogMoves} copies between folders, and {@link SetAsideLogs} keeps damaged logs.
+ * Any thread.
  */
 public final class NodeLogs implements LogFolders, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLogs.class);
 
-    private final FolderIndex index;
-    private final DiskRate rate;
-    private final CopyingThread copying = new CopyingThread();
-    private final Map<TopicPartition, PlacedLog> open = new ConcurrentHashMap<>();
-
-    /** Of logs that were opened, also when they are closed by now. */
-    private final Map<TopicPartition, Volume> where = new ConcurrentHashMap<>();
-
-    private volatile @Nullable FolderWatch watch;
-
     /**
-     * A folder besides the node's own.
+     * A data folder besides the node's own.
      *
-     * @param id kept in it, whatever its path
-     * @param path in which each log has a folder of its own
-     * @param logs null: it cannot be used
-     * @param failure why not
+     * @param id stored in the folder, so that it is recognised under another path
+     * @param path has a folder for each log
+     * @param logs null if the folder cannot be used
+     * @param failure why it cannot be used
      */
     public record Further(
             String id,
@@ -59,20 +50,46 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
             @Nullable LogEnvironment logs,
             @Nullable String failure) {}
 
+    /** Called once for each folder that fails, on any thread. */
+    @FunctionalInterface
+    public interface FolderListener {
+        void failed(Path folder, String why, int logs);
+    }
+
+    private final FolderIndex index;
+    private final LogMoves moves;
+    private final SetAsideLogs setAside;
+    private final Map<TopicPartition, PlacedLog> open = new ConcurrentHashMap<>();
+    private volatile @Nullable FolderWatch watch;
+
+    private final PlacedLog.Listener logListener = new PlacedLog.Listener() {
+        @Override
+        public void closed(PlacedLog log) {
+            open.remove(log.partition(), log);
+        }
+
+        @Override
+        public void writeFailed() {
+            FolderWatch running = watch;
+            if (running != null) running.lookSoon();
+        }
+    };
+
     private NodeLogs(FolderIndex index, DiskRate rate) {
         this.index = index;
-        this.rate = rate;
+        this.moves = new LogMoves(rate);
+        this.setAside = new SetAsideLogs(index);
     }
 
     /**
-     * @param own of the node's own folder, where it is also kept in which folder each log is
-     * @param rate bounds how fast logs are copied from folder to folder
+     * @param own the node's own folder, which also records the folder of each log
+     * @param rate limits the copying of logs between folders
      */
     public static NodeLogs of(LogEnvironment own, List<Further> further, DiskRate rate) throws IOException {
         return of(own, further, List.of(), rate);
     }
 
-    /** The same. @param absent which the node was not told of this time: they count as failed if there are logs in them */
+    /** The same. @param absent folders that are no longer configured; those that still have logs count as failed */
     public static NodeLogs of(LogEnvironment own, List<Further> further, List<Further> absent, DiskRate rate)
             throws IOException {
         Places places = Places.open(own.folder(), own.force());
@@ -83,122 +100,81 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
         return new NodeLogs(new FolderIndex(folders, places), rate);
     }
 
-    /** A node with a single folder. */
+    /** For a node with a single folder. */
     public static NodeLogs of(LogEnvironment only) {
         try {
             return of(only, List.of(), DiskRate.of(() -> Double.MAX_VALUE));
         } catch (IOException unreadable) {
-            throw new java.io.UncheckedIOException(unreadable);
+            throw new UncheckedIOException(unreadable);
         }
     }
 
+    // One log
+
     /**
-     * Opens a log where it is, or makes one where most space is left.
+     * Opens a log in its folder, or creates it in the folder with the most free space.
      *
-     * @throws FolderFailedException it is in a folder that cannot be used
-     * @throws akkord.protocol.partition.DamagedLogException bytes that were durable once are missing or wrong, or the whole
-     *     folder is not the node's any more
+     * @throws FolderFailedException the log is in a folder that cannot be used
+     * @throws akkord.protocol.partition.DamagedLogException bytes that had been flushed are missing or wrong, or the log was on a
+     *     lost disk
      */
     public PlacedLog open(TopicPartition partition, TopicId topicId, TopicSettings settings) throws IOException {
         Volume folder = index.of(partition, topicId, settings.segmentBytes());
         PartitionLog log = folder.logs().openLog(partition, topicId, settings);
         index.removeCopies(partition, topicId, folder);
-        PlacedLog placed = new PlacedLog(this, partition, topicId, settings, folder, log);
-        where.put(partition, folder);
+        PlacedLog placed = new PlacedLog(index, moves, logListener, partition, topicId, settings, folder, log);
+        index.opened(partition, folder);
         open.put(partition, placed);
-        // it may have failed since it was asked
+        // The folder may have failed while the log was being opened.
         String why = folder.failure();
         if (why != null) placed.folderFailed(new FolderFailedException(folder.path, why));
         return placed;
     }
 
-    /** Removes the files of a log that is not open, whatever their state; none is fine. */
+    /** Deletes the files of a log that is not open, if there are any. */
     public void deleteFiles(TopicPartition partition) throws IOException {
-        where.remove(partition);
         index.delete(partition);
     }
 
-    void closed(PlacedLog log) {
-        open.remove(log.partition(), log);
+    /** See {@link LogEnvironment#highWatermark}. */
+    public long highWatermark(TopicPartition partition) {
+        LogEnvironment logs = environmentOf(partition);
+        return logs == null ? 0 : logs.highWatermark(partition);
     }
 
-    void deleted(TopicPartition partition, TopicId topicId) throws IOException {
-        where.remove(partition);
-        index.deleted(partition, topicId);
+    /** The next {@link #writeHighWatermarks} or {@link #close} stores it. */
+    public void noteHighWatermark(TopicPartition partition, long offset) {
+        LogEnvironment logs = environmentOf(partition);
+        if (logs != null) logs.noteHighWatermark(partition, offset);
     }
 
-    // Moves
-
-    Volume folder(Path path) throws IOException {
-        for (Volume folder : index.all()) if (folder.path.equals(path)) return folder;
-        throw new IOException(path + " is none of this node's folders");
+    private @Nullable LogEnvironment environmentOf(TopicPartition partition) {
+        Volume folder = index.lastOpenedIn(partition);
+        return folder == null ? null : folder.logsLeft();
     }
 
-    DiskRate rate() {
-        return rate;
-    }
-
-    void catchUp(LogMove move) {
-        copying.run("copying a log", move::catchUp);
-    }
-
-    void remove(LogMove unfinished) {
-        copying.run("removing the unfinished copy of a log", unfinished.copy()::remove);
-    }
-
-    void moved(TopicPartition partition, TopicId topicId, Volume to) throws IOException {
-        index.moved(partition, topicId, to);
-        where.put(partition, to);
-    }
-
-    /** A source that cannot be removed is found by whoever opens the log next. */
-    void succeeded(LogMove move, PartitionLog log) {
-        try {
-            LogCopy.Leftover rest = move.copy().succeededBy(log);
-            copying.run("deleting the files of a log that has moved", rest::delete);
-        } catch (IOException trouble) {
-            LOG.warn("{} has moved, but what is left of it in its former folder cannot be removed yet", log, trouble);
-        }
-    }
-
-    // Damage
+    // Damaged logs
 
     /** See {@link DamagedLogs#setAside}. */
     public long setAside(TopicPartition partition, TopicId topicId) throws IOException {
-        if (index.forgetLost(partition, topicId)) return 0;
-        LogEnvironment logs = index.of(partition, topicId, 0).logs();
-        long bytes = logs.damagedLogs().setAside(partition, topicId);
-        logs.forget(partition);
-        return bytes;
+        return setAside.setAside(partition, topicId);
     }
 
-    /** Whatever its folder: the log may be made anew in another one. */
     public boolean isSetAside(TopicPartition partition, TopicId topicId) {
-        return setAsideIn(partition, topicId) != null;
+        return setAside.contains(partition, topicId);
     }
 
-    private @Nullable DamagedLogs setAsideIn(TopicPartition partition, TopicId topicId) {
-        for (Volume folder : index.all()) {
-            LogEnvironment logs = folder.logsLeft();
-            if (logs != null && logs.damagedLogs().isSetAside(partition, topicId)) return logs.damagedLogs();
-        }
-        return null;
-    }
-
-    /** See {@link DamagedLogs#drop}. In all folders: a copy in another one may have been damaged, too. */
+    /** See {@link DamagedLogs#drop}. */
     public long dropSetAside(TopicPartition partition, TopicId topicId) throws IOException {
-        DamagedLogs there = setAsideIn(partition, topicId);
-        return there == null ? 0 : there.drop(partition, topicId) + dropSetAside(partition, topicId);
+        return setAside.drop(partition, topicId);
     }
 
     /** See {@link DamagedLogs#keep}. */
     public Path keepSetAside(TopicPartition partition, TopicId topicId) throws IOException {
-        DamagedLogs there = setAsideIn(partition, topicId);
-        if (there == null) throw new IOException("nothing of " + partition + " is set aside");
-        return there.keep(partition, topicId);
+        return setAside.keep(partition, topicId);
     }
 
-    /** See {@link LogEnvironment#scrub}. Each folder by itself, as fast as is allowed. */
+    /** See {@link LogEnvironment#scrub}. Each folder is read at the full configured rate. */
     public void scrub(ScrubSettings settings, DamageListener findings) {
         for (Volume folder : index.all()) {
             LogEnvironment logs = folder.logsLeft();
@@ -206,46 +182,23 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
         }
     }
 
-    // All logs at once
+    // All logs
 
-    private interface Step {
-        void run(LogEnvironment logs) throws IOException;
-    }
-
-    /** One folder in trouble must not keep the others from it; the first trouble is thrown at the end. */
-    private void inEach(Step step) throws IOException {
-        IOException trouble = null;
-        for (Volume folder : index.all()) {
-            if (folder.failure() != null) continue;
-            try {
-                step.run(folder.logs());
-            } catch (IOException failed) {
-                if (trouble == null) trouble = failed;
-                else trouble.addSuppressed(failed);
-            }
-        }
-        if (trouble != null) throw trouble;
-    }
-
-    /** Those that are open now. */
     public Collection<PartitionLog> openLogs() {
         return open.values().stream().map(PlacedLog::log).toList();
     }
 
-    /** The compaction of each open log whose topic wants it. */
+    /** The compaction of each open log of a compacted topic. */
     public List<LogCompaction> compacted() {
-        return index.all().stream()
-                .filter(folder -> folder.failure() == null)
-                .map(Volume::logsLeft)
-                .filter(Objects::nonNull)
-                .flatMap(logs -> Objects.requireNonNull(logs).compacted().stream())
+        return index.usable().stream()
+                .flatMap(logs -> logs.compacted().stream())
                 .toList();
     }
 
-    /** Forces every log that has something new, and writes down how far each is safe. */
+    /** Forces every log that has new records, and stores the recovery points. */
     public void checkpoint() throws IOException {
         for (Volume folder : index.all()) folder.forgetGrown(this::sizeBytes);
-        inEach(LogEnvironment::checkpoint);
+        inEachUsable(LogEnvironment::checkpoint);
     }
 
     private long sizeBytes(TopicPartition partition) {
@@ -253,88 +206,73 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
         return log == null ? 0 : log.log().reader().sizeBytes();
     }
 
-    /** Of the log that was opened last; see {@link LogEnvironment#highWatermark}. */
-    public long highWatermark(TopicPartition partition) {
-        LogEnvironment logs = environmentOf(partition);
-        return logs == null ? 0 : logs.highWatermark(partition);
-    }
-
-    /** To be written down with the next {@link #writeHighWatermarks}, or when this closes. */
-    public void noteHighWatermark(TopicPartition partition, long offset) {
-        LogEnvironment logs = environmentOf(partition);
-        if (logs != null) logs.noteHighWatermark(partition, offset);
-    }
-
-    private @Nullable LogEnvironment environmentOf(TopicPartition partition) {
-        Volume folder = where.get(partition);
-        return folder == null ? null : folder.logsLeft();
-    }
-
     public void writeHighWatermarks() throws IOException {
-        inEach(LogEnvironment::writeHighWatermarks);
+        inEachUsable(LogEnvironment::writeHighWatermarks);
     }
 
-    /** Forces all that is in the logs, whoever wrote it. False: of one that could not be opened nobody can tell. */
+    /** See {@link LogEnvironment#forceAll}. Also false if a folder has failed. */
     public boolean forceAll() throws IOException {
-        boolean[] all = {isWhole()};
-        inEach(logs -> all[0] &= logs.forceAll());
+        boolean[] all = {noFolderHasFailed()};
+        inEachUsable(logs -> all[0] &= logs.forceAll());
         return all[0];
     }
 
-    private boolean isWhole() {
-        return index.all().stream().allMatch(folder -> folder.failure() == null);
+    /** Whether every requested log could be opened, and so is recovered. */
+    public boolean isRecovered() {
+        return noFolderHasFailed() && index.usable().stream().allMatch(LogEnvironment::isRecovered);
     }
 
-    /** Whether every log that was asked for was opened, and so recovered. */
-    public boolean isRecovered() {
-        return isWhole()
-                && index.all().stream()
-                        .map(Volume::logsLeft)
-                        .filter(Objects::nonNull)
-                        .map(Objects::requireNonNull)
-                        .allMatch(LogEnvironment::isRecovered);
+    private boolean noFolderHasFailed() {
+        return index.all().stream().allMatch(folder -> folder.failure() == null);
     }
 
     /** See {@link LogEnvironment#strays}. */
     public List<StrayLog> strays() throws IOException {
         List<StrayLog> strays = new ArrayList<>();
-        inEach(logs -> strays.addAll(logs.strays()));
+        inEachUsable(logs -> strays.addAll(logs.strays()));
         return strays;
+    }
+
+    /** See {@link LogEnvironment#delete(StrayLog)}. */
+    public void delete(StrayLog stray) throws IOException {
+        inEachUsable(logs -> {
+            if (stray.folder().startsWith(logs.folder())) logs.delete(stray);
+        });
     }
 
     /** See {@link LogEnvironment#forgetAbsent}. */
     public void forgetAbsent() throws IOException {
         index.forgetAbsent();
-        inEach(LogEnvironment::forgetAbsent);
+        inEachUsable(LogEnvironment::forgetAbsent);
     }
 
-    /** Removes its files, unless it was opened meanwhile or does not say whose records it holds. */
-    public void delete(StrayLog stray) throws IOException {
-        inEach(logs -> {
-            if (stray.folder().startsWith(logs.folder())) logs.delete(stray);
-        });
+    private interface Step {
+        void run(LogEnvironment logs) throws IOException;
+    }
+
+    /** Runs the step in every usable folder even if it fails in some, and then throws the first failure. */
+    private void inEachUsable(Step step) throws IOException {
+        IOException failure = null;
+        for (Volume folder : index.all()) {
+            if (folder.failure() != null) continue;
+            try {
+                step.run(folder.logs());
+            } catch (IOException failed) {
+                if (failure == null) failure = failed;
+                else failure.addSuppressed(failed);
+            }
+        }
+        if (failure != null) throw failure;
     }
 
     // Folders
 
-    /** Who is told, once, that a folder has failed. Any thread. */
-    @FunctionalInterface
-    public interface FolderListener {
-        void failed(Path folder, String why, int logs);
-    }
-
-    /** From now on folders are looked after: one that nothing can be kept in any more takes its logs offline, and only them. */
+    /** Checks the folders at this interval, and after each failed write. A folder that fails takes its logs offline. */
     public void watch(Duration interval, FolderListener listener) {
-        watch = new FolderWatch(interval, () -> check(listener));
+        watch = new FolderWatch(interval, () -> checkFolders(listener));
     }
 
-    /** Something could not be written: maybe nothing can. */
-    void trouble() {
-        FolderWatch looks = watch;
-        if (looks != null) looks.lookSoon();
-    }
-
-    private void check(FolderListener listener) {
+    private void checkFolders(FolderListener listener) {
         for (Volume folder : index.all()) {
             String why = folder.failure() == null ? FolderCheck.trouble(folder.path) : null;
             if (why == null) continue;
@@ -355,7 +293,7 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
 
     @Override
     public @Nullable Path of(TopicPartition partition) {
-        Volume folder = where.get(partition);
+        Volume folder = index.lastOpenedIn(partition);
         return folder == null ? null : folder.path;
     }
 
@@ -374,27 +312,26 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
     }
 
     /**
-     * Closes every log that is still open; the next start scans nothing.
+     * Closes every open log with a checkpoint, so that the next start has nothing to recover.
      *
-     * @throws IOException not everything is on the disk, also because of a flush that failed earlier
+     * @throws IOException some records are not on the disk, perhaps because of an earlier failed flush
      */
     @Override
     public void close() throws IOException {
-        FolderWatch looks = watch;
-        if (looks != null) looks.close();
-        rate.close();
-        copying.close();
-        IOException trouble = null;
+        FolderWatch running = watch;
+        if (running != null) running.close();
+        moves.close();
+        IOException failure = null;
         for (Volume folder : index.all()) {
             LogEnvironment logs = folder.logsLeft();
             try {
                 if (logs != null) logs.close();
             } catch (IOException failed) {
                 if (folder.failure() != null) LOG.info("{} could not be closed well, as it has failed", folder.path);
-                else if (trouble == null) trouble = failed;
-                else trouble.addSuppressed(failed);
+                else if (failure == null) failure = failed;
+                else failure.addSuppressed(failed);
             }
         }
-        if (trouble != null) throw trouble;
+        if (failure != null) throw failure;
     }
 }

@@ -20,7 +20,18 @@ public final class PlacedLog {
     /** The owner waits while so much is copied, at most. */
     private static final long LAST_BYTES_MAX = 4 << 20;
 
-    private final NodeLogs node;
+    /** Called on any thread. */
+    interface Listener {
+
+        void closed(PlacedLog log);
+
+        /** The log's whole folder may have failed. */
+        void writeFailed();
+    }
+
+    private final FolderIndex index;
+    private final LogMoves moves;
+    private final Listener listener;
     private final TopicPartition partition;
     private final TopicId topicId;
     private final CompletableFuture<IOException> failure = new CompletableFuture<>();
@@ -45,13 +56,17 @@ public final class PlacedLog {
     }
 
     PlacedLog(
-            NodeLogs node,
+            FolderIndex index,
+            LogMoves moves,
+            Listener listener,
             TopicPartition partition,
             TopicId topicId,
             TopicSettings settings,
             Volume folder,
             PartitionLog log) {
-        this.node = node;
+        this.index = index;
+        this.moves = moves;
+        this.listener = listener;
         this.partition = partition;
         this.topicId = topicId;
         this.settings = settings;
@@ -64,13 +79,13 @@ public final class PlacedLog {
         opened.flushFailure().thenAccept(why -> {
             if (log != opened) return;
             failure.complete(why);
-            node.trouble();
+            listener.writeFailed();
         });
     }
 
     /** It could not be written to: the whole folder may be in trouble. */
     public void couldNotBeWritten() {
-        node.trouble();
+        listener.writeFailed();
     }
 
     /** As it is now: another one after a move. */
@@ -95,15 +110,15 @@ public final class PlacedLog {
      * @throws IOException there is no such folder, or it cannot be used
      */
     public void moveTo(Path path, Runnable ownersTurn) throws IOException {
-        Volume to = node.folder(path);
+        Volume to = index.at(path);
         LogMove former = move;
         if (former != null && former.to() == to) return;
         giveUpMove();
         if (to == folder) return;
-        LogCopy copy = LogCopy.begin(log, folder.logs(), to.logs(), topicId, node.rate());
+        LogCopy copy = LogCopy.begin(log, folder.logs(), to.logs(), topicId, moves.rate());
         LogMove begun = new LogMove(partition, copy, to, ownersTurn);
         move = begun;
-        node.catchUp(begun);
+        moves.catchUp(begun);
     }
 
     /** Brings a move to its end, if little is left to copy. @throws IOException the log cannot be used any more */
@@ -114,7 +129,7 @@ public final class PlacedLog {
         if (trouble != null) return failed(now, trouble);
         if (now.copy().missingBytes() > LAST_BYTES_MAX) {
             now.goesOn();
-            node.catchUp(now);
+            moves.catchUp(now);
             return Outcome.Pending.PENDING;
         }
         log.close();
@@ -126,10 +141,10 @@ public final class PlacedLog {
             return failed(now, why);
         }
         // an exception here leaves it open which copy counts: nothing more is written until the log is opened again
-        node.moved(partition, topicId, now.to());
+        index.moved(partition, topicId, now.to());
         move = null;
         open(now.to());
-        node.succeeded(now, log);
+        moves.succeeded(now, log);
         return new Outcome.Moved(now.to().path);
     }
 
@@ -142,7 +157,7 @@ public final class PlacedLog {
 
     private Outcome failed(LogMove failed, IOException why) {
         move = null;
-        node.remove(failed);
+        moves.remove(failed);
         return new Outcome.Failed(failed.to().path, why);
     }
 
@@ -151,7 +166,7 @@ public final class PlacedLog {
         if (now == null) return;
         move = null;
         now.copy().giveUp();
-        node.remove(now);
+        moves.remove(now);
     }
 
     /** Null: it stays where it is. */
@@ -175,15 +190,15 @@ public final class PlacedLog {
     /** Flushes, and keeps the files. */
     public void close() throws IOException {
         giveUpMove();
-        node.closed(this);
+        listener.closed(this);
         log.close();
     }
 
     /** Closes, and removes the files. */
     public void delete() throws IOException {
         giveUpMove();
-        node.closed(this);
+        listener.closed(this);
         log.delete();
-        node.deleted(partition, topicId);
+        index.deleted(partition, topicId);
     }
 }

@@ -30,7 +30,7 @@ final class AbortedIndex {
 
     private static final int ENTRIES_AT_ONCE = 64;
 
-    private final Segment segment;
+    private final SegmentFile segment;
     private final FileCache files;
     private final Force force;
     private volatile int entries;
@@ -42,7 +42,7 @@ final class AbortedIndex {
     private boolean deleted;
 
     /** One without a file. */
-    AbortedIndex(Segment segment, FileCache files, Force force) {
+    AbortedIndex(SegmentFile segment, FileCache files, Force force) {
         this.segment = segment;
         this.files = files;
         this.force = force;
@@ -181,7 +181,7 @@ final class AbortedIndex {
     private int writeAll(FileChannel to) throws IOException {
         int count = 0;
         List<AbortedEntry> some = new ArrayList<>();
-        try (FileCache.Handle file = segment.file()) {
+        try (FileCache.Handle file = segment.open()) {
             HeaderWalk walk = new HeaderWalk(file.channel(), 0, segment.size());
             while (walk.read()) {
                 AbortedEntry entry = walk.aborted();

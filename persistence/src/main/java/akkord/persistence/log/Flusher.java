@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class Flusher implements AutoCloseable {
 
-    private final Map<PartitionLog, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
+    private final Map<OpenLog, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
     private final Thread thread;
     private boolean closed;
 
@@ -25,8 +25,8 @@ final class Flusher implements AutoCloseable {
     }
 
     /** Completes with the offset up to which {@code log} is durable: {@code upTo} or more, unless it was cut meanwhile. */
-    CompletionStage<Long> flush(PartitionLog log, long upTo) {
-        long flushed = log.flushedOffset();
+    CompletionStage<Long> flush(OpenLog log, long upTo) {
+        long flushed = log.flushed.offset();
         if (flushed >= upTo) return CompletableFuture.completedFuture(flushed);
         synchronized (this) {
             if (closed) return CompletableFuture.failedFuture(new IOException("the node is stopping"));
@@ -37,9 +37,9 @@ final class Flusher implements AutoCloseable {
     }
 
     /** A closed segment goes to the disk while nobody waits for it, so that the next checkpoint has less to do. */
-    void forceSoon(PartitionLog log) {
-        flush(log, log.logEndOffset()).whenComplete((flushed, failed) -> {
-            if (failed != null) LogFiles.LOG.warn("{} could not be flushed", log.folder(), failed);
+    void forceSoon(OpenLog log) {
+        flush(log, log.state().logEndOffset()).whenComplete((flushed, failed) -> {
+            if (failed != null) LogFiles.LOG.warn("{} could not be flushed", log.folder, failed);
         });
     }
 
@@ -49,24 +49,24 @@ final class Flusher implements AutoCloseable {
     }
 
     private void run() {
-        for (Map<PartitionLog, CompletableFuture<Long>> round = take(); !round.isEmpty(); round = take())
+        for (Map<OpenLog, CompletableFuture<Long>> round = take(); !round.isEmpty(); round = take())
             round.forEach(Flusher::force);
     }
 
     /** Everything that waits; nothing only when the flusher is closed. Who comes from here on waits for another force. */
-    private synchronized Map<PartitionLog, CompletableFuture<Long>> take() {
+    private synchronized Map<OpenLog, CompletableFuture<Long>> take() {
         try {
             while (waiting.isEmpty() && !closed) wait();
         } catch (InterruptedException interrupted) {
             // Nobody does; what waits is still forced.
             closed = true;
         }
-        Map<PartitionLog, CompletableFuture<Long>> round = new LinkedHashMap<>(waiting);
+        Map<OpenLog, CompletableFuture<Long>> round = new LinkedHashMap<>(waiting);
         waiting.clear();
         return round;
     }
 
-    private static void force(PartitionLog log, CompletableFuture<Long> done) {
+    private static void force(OpenLog log, CompletableFuture<Long> done) {
         try {
             done.complete(log.force());
         } catch (IOException | RuntimeException failed) {

@@ -34,7 +34,7 @@ final class FullTruncation {
 
     /** Empties an open log; the next record gets {@code offset}. After an exception the log must be opened again. */
     static LogState run(
-            LogEnvironment environment,
+            LogResources resources,
             Path folder,
             String noteName,
             LogState log,
@@ -42,22 +42,22 @@ final class FullTruncation {
             long offset,
             int indexIntervalBytes)
             throws IOException {
-        note(environment, noteName, offset, BEGUN);
+        note(resources, noteName, offset, BEGUN);
         for (Segment segment : log.segments()) segment.delete();
         deleteAll(folder);
         epochs.clear();
-        Segment fresh = Segment.create(environment.files(), environment.force(), folder, offset, indexIntervalBytes);
-        done(environment, folder, noteName, offset);
+        Segment fresh = Segment.create(resources.files(), resources.force(), folder, offset, indexIntervalBytes);
+        done(resources, folder, noteName, offset);
         return new LogState(new Segment[] {fresh}, 0, offset, offset);
     }
 
     /** Does what a crash has left undone, before anything of the log is read. */
-    static void finish(LogEnvironment environment, Path folder, String noteName) throws IOException {
-        RecoveryPoint point = environment.recoveryPoints().of(noteName);
+    static void finish(LogResources resources, Path folder, String noteName) throws IOException {
+        RecoveryPoint point = resources.recoveryPoints().of(noteName);
         if (point == null || point.position() != BEGUN) return;
         deleteAll(folder);
-        EpochCheckpoint.empty(folder, environment.force()).write();
-        done(environment, folder, noteName, point.offset());
+        EpochCheckpoint.empty(folder, resources.force()).write();
+        done(resources, folder, noteName, point.offset());
     }
 
     private static void deleteAll(Path folder) throws IOException {
@@ -71,14 +71,13 @@ final class FullTruncation {
     }
 
     /** What is gone must not be back after a loss of power that leaves the second note. */
-    private static void done(LogEnvironment environment, Path folder, String noteName, long offset) throws IOException {
-        environment.force().folder(folder);
-        note(environment, noteName, offset, 0);
+    private static void done(LogResources resources, Path folder, String noteName, long offset) throws IOException {
+        resources.force().folder(folder);
+        note(resources, noteName, offset, 0);
     }
 
-    private static void note(LogEnvironment environment, String noteName, long offset, int position)
-            throws IOException {
-        environment.recoveryPoints().put(noteName, new RecoveryPoint(offset, offset, offset, position));
-        environment.recoveryPoints().write();
+    private static void note(LogResources resources, String noteName, long offset, int position) throws IOException {
+        resources.recoveryPoints().put(noteName, new RecoveryPoint(offset, offset, offset, position));
+        resources.recoveryPoints().write();
     }
 }

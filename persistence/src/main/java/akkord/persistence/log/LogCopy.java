@@ -234,14 +234,16 @@ public final class LogCopy {
         copyWhatElseIsThere();
         to.force().folder(folder);
         makeRoom();
-        to.deletedLogs().forget(noteName);
+        to.resources().deletedLogs().forget(noteName);
         Files.move(folder, LogFiles.folder(to.folder(), partition()), StandardCopyOption.ATOMIC_MOVE);
         to.force().folder(to.folder());
-        to.highWatermarks().put(noteName, from.highWatermarks().of(noteName));
-        RecoveryPoint point = from.recoveryPoints().of(noteName);
+        to.resources()
+                .highWatermarks()
+                .put(noteName, from.resources().highWatermarks().of(noteName));
+        RecoveryPoint point = from.resources().recoveryPoints().of(noteName);
         if (point == null) throw new IOException("nothing is noted of " + source.folder());
-        to.recoveryPoints().put(noteName, point);
-        to.recoveryPoints().write();
+        to.resources().recoveryPoints().put(noteName, point);
+        to.resources().recoveryPoints().write();
     }
 
     /** Epochs, producers, whose records they are, and whatever else is kept beside the segments. */
@@ -272,7 +274,7 @@ public final class LogCopy {
         if (!Files.exists(place)) return;
         TopicId found = TopicIdFile.read(place);
         if (found == null || found.equals(topicId)) to.deleteFiles(partition());
-        else LogFolder.setAside(to, partition(), place, found);
+        else LogFolder.setAside(to.resources(), partition(), place, found);
     }
 
     /** The copy was opened, and is the log from here on: the other one goes. What is left to do for that may take long. */
@@ -282,7 +284,7 @@ public final class LogCopy {
         // before another log can come to that place; whoever reads now finds nothing there, and follows
         for (Segment segment : source.state().segments()) segment.releaseFiles();
         unmark(opened.folder());
-        return () -> from.deletedLogs().empty(away);
+        return () -> from.resources().deletedLogs().empty(away);
     }
 
     /** Files that nobody needs any more. Any thread. */

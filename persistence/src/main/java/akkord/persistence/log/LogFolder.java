@@ -16,32 +16,32 @@ final class LogFolder {
     private LogFolder() {}
 
     /** Finds or makes it. Records of a former topic of that name go out of the way. */
-    static Path of(LogEnvironment environment, TopicPartition partition, TopicId topicId) throws IOException {
-        Path folder = LogFiles.folder(environment.folder(), partition);
-        create(environment, folder, LogFiles.noteName(partition, topicId));
-        TopicId found = TopicIdFile.readOrWrite(folder, topicId, environment.force());
+    static Path of(LogResources resources, TopicPartition partition, TopicId topicId) throws IOException {
+        Path folder = LogFiles.folder(resources.folder(), partition);
+        create(resources, folder, LogFiles.noteName(partition, topicId));
+        TopicId found = TopicIdFile.readOrWrite(folder, topicId, resources.force());
         if (!found.equals(topicId)) {
-            setAside(environment, partition, folder, found);
-            create(environment, folder, LogFiles.noteName(partition, topicId));
-            TopicIdFile.readOrWrite(folder, topicId, environment.force());
+            setAside(resources, partition, folder, found);
+            create(resources, folder, LogFiles.noteName(partition, topicId));
+            TopicIdFile.readOrWrite(folder, topicId, resources.force());
         }
         return folder;
     }
 
-    private static void create(LogEnvironment environment, Path folder, String noteName) throws IOException {
+    private static void create(LogResources resources, Path folder, String noteName) throws IOException {
         if (Files.exists(folder)) return;
-        environment.deletedLogs().forget(noteName);
+        resources.deletedLogs().forget(noteName);
         Files.createDirectory(folder);
-        environment.force().folder(environment.folder());
+        resources.force().folder(resources.folder());
     }
 
     /** A topic of this name was deleted while the node was away. Its records are kept, out of the way of the new one. */
-    static void setAside(LogEnvironment environment, TopicPartition partition, Path folder, TopicId former)
+    static void setAside(LogResources resources, TopicPartition partition, Path folder, TopicId former)
             throws IOException {
-        environment.recoveryPoints().removeIf(note -> LogFiles.isNoteOf(partition, note));
-        Path aside = StrayLog.unusedFolder(environment.folder(), partition, former);
+        resources.recoveryPoints().removeIf(note -> LogFiles.isNoteOf(partition, note));
+        Path aside = StrayLog.unusedFolder(resources.folder(), partition, former);
         Files.move(folder, aside, StandardCopyOption.ATOMIC_MOVE);
-        environment.force().folder(environment.folder());
+        resources.force().folder(resources.folder());
         LogFiles.LOG.warn(
                 "{} held records of a former topic of that name; they are kept in {}, which can be removed",
                 folder,

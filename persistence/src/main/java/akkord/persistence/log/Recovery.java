@@ -48,12 +48,12 @@ final class Recovery {
     private int epochBefore = -1;
 
     /** @param point null if it is not known: then only a torn tail of the last segment may be cut */
-    Recovery(LogEnvironment environment, Path folder, int indexIntervalBytes, @Nullable RecoveryPoint point)
+    Recovery(LogResources resources, Path folder, int indexIntervalBytes, @Nullable RecoveryPoint point)
             throws IOException {
         this.folder = folder;
-        this.files = environment.files();
-        this.pageCache = environment.pageCache();
-        this.force = environment.force();
+        this.files = resources.files();
+        this.pageCache = resources.pageCache();
+        this.force = resources.force();
         this.indexIntervalBytes = indexIntervalBytes;
         this.start = Math.max(LogStart.noted(folder), point == null ? 0 : point.logStartOffset());
         this.point = point == null ? null : point.withStart(start);
@@ -217,7 +217,7 @@ final class Recovery {
                     return false;
                 }
                 if (walk.position() == segment.size()) return true;
-                segment.recovered(walk);
+                segment.indexes().add(walk);
                 segment.aborted().add(walk.aborted());
                 // not from where this batch begins: its epoch may have had others before it that were compacted away
                 if (epochs.isEmpty() || walk.leaderEpoch() > epochs.lastKey()) epochs.put(walk.leaderEpoch(), end);
@@ -234,7 +234,8 @@ final class Recovery {
         int limit = position > 0 ? position : segment.size();
         int epoch = -1;
         try (FileCache.Handle file = segment.file()) {
-            HeaderWalk walk = new HeaderWalk(file.channel(), Math.max(0, segment.lastIndexedPosition()), limit);
+            HeaderWalk walk =
+                    new HeaderWalk(file.channel(), Math.max(0, segment.indexes().lastIndexedPosition()), limit);
             while (walk.read()) {
                 epoch = walk.leaderEpoch();
                 walk.advance();
@@ -270,17 +271,17 @@ final class Recovery {
 
     /** Durable entries stay; those of what is scanned are made anew. */
     private static void prepareIndexes(Segment segment, int position) throws IOException {
-        segment.cutIndexes(position);
+        segment.indexes().truncate(position);
         try (FileCache.Handle file = segment.file()) {
-            int from = segment.lastIndexedPosition();
+            int from = segment.indexes().lastIndexedPosition();
             if (from < 0 || from > position) throw new BadHeaderException(from, "an index entry out of order");
             HeaderWalk walk = new HeaderWalk(file.channel(), from, position);
             while (walk.read()) {
-                segment.recovered(walk);
+                segment.indexes().add(walk);
                 walk.advance();
             }
         } catch (BadHeaderException wrongIndex) {
-            segment.rebuildIndexesUpTo(position);
+            segment.indexes().rebuildUpTo(position);
         }
     }
 

@@ -215,7 +215,7 @@ final class Scrubber implements AutoCloseable {
      * log's lock, and is waited for.
      */
     private boolean isUntouchedSince(LogState state, PartitionLog log) {
-        synchronized (log) {
+        synchronized (log.lock()) {
             return log.state().segments() == state.segments() && logs.contains(log);
         }
     }

@@ -30,7 +30,8 @@ final class SearchParts {
 
     /** Where a batch begins, so many bytes before {@code offset}; the segment's begin if no index knows better. */
     private static long before(Segment segment, int readable, long offset, int bytes) throws IOException {
-        int position = segment.indexedPositionAtOrBelow(segment.positionAtOrBefore(offset) - bytes);
+        int position =
+                segment.indexes().indexedPositionAtOrBelow(segment.indexes().positionAtOrBefore(offset) - bytes);
         if (position <= 0 || position >= readable) return segment.baseOffset();
         try (FileCache.Handle file = segment.file()) {
             HeaderWalk walk = new HeaderWalk(file.channel(), position, readable);

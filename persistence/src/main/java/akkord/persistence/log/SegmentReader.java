@@ -174,16 +174,16 @@ final class SegmentReader implements LogReader {
     static Found find(LogState state, int index, FileCache.Handle file, long offset) throws IOException {
         Segment segment = state.segments()[index];
         try {
-            int from = segment.positionAtOrBefore(offset);
+            int from = segment.indexes().positionAtOrBefore(offset);
             Found found = walkTo(state, index, file, from, offset);
-            if (found.position - from > WALK_BYTES_MAX) segment.fillIndexHole();
+            if (found.position - from > WALK_BYTES_MAX) segment.indexes().fillHole();
             return found;
         } catch (BadHeaderException wrongIndexOrDamage) {
             LogFiles.LOG.debug("{}: {}", segment.path(), wrongIndexOrDamage.getMessage());
         }
-        segment.rebuildIndexes();
+        segment.indexes().rebuild();
         try {
-            return walkTo(state, index, file, segment.positionAtOrBefore(offset), offset);
+            return walkTo(state, index, file, segment.indexes().positionAtOrBefore(offset), offset);
         } catch (BadHeaderException damage) {
             throw new DamagedLogException(segment.path(), damage.position, damage.what);
         }
@@ -231,7 +231,7 @@ final class SegmentReader implements LogReader {
     /** The end of the last batch that ends at or before {@code end}. */
     private static End wholeBatches(Segment segment, FileCache.Handle file, int from, int end, int readable)
             throws IOException {
-        int start = Math.max(from, segment.indexedPositionAtOrBelow(end - 1));
+        int start = Math.max(from, segment.indexes().indexedPositionAtOrBelow(end - 1));
         try {
             return wholeBatchesFrom(file, start, end, readable);
         } catch (BadHeaderException wrongIndexOrDamage) {

@@ -95,7 +95,7 @@ final class SegmentReplacement {
 
     /** All of it is written: makes it durable, and as old as what it replaces. */
     void written() throws IOException {
-        fresh.flushIndexes();
+        fresh.indexes().flush();
         AbortedIndex.force(new Segment[] {fresh});
         fresh.force(force);
         FileTime latest = FileTime.fromMillis(0);

@@ -37,7 +37,7 @@ final class TimeSearch {
             long end = Math.min(below, state.endOffset(index));
             if (segment.baseOffset() >= below) break;
             if (segment.maxTimestamp() < timestampMillis) continue;
-            long from = Math.max(segment.offsetBefore(timestampMillis), state.logStartOffset());
+            long from = Math.max(segment.indexes().offsetBefore(timestampMillis), state.logStartOffset());
             if (from >= end) continue;
             Optional<TimestampedOffset> found = firstIn(state, index, from, end, timestampMillis, markersToo);
             if (found.isPresent()) return found;
@@ -111,7 +111,7 @@ final class TimeSearch {
         Segment segment = state.segments()[index];
         if (segment.maxTimestamp() <= known) return -1;
         long end = Math.min(below, state.endOffset(index));
-        long from = Math.max(segment.latestIndexedBelow(end), state.logStartOffset());
+        long from = Math.max(segment.indexes().latestIndexedBelow(end), state.logStartOffset());
         if (from >= end) return -1;
         long latest = known;
         try (FileCache.Handle file = segment.file()) {

@@ -35,7 +35,7 @@ final class Truncation {
     private static long endBefore(Segment segment, FileCache.Handle file, int position) throws IOException {
         if (position == 0) return segment.baseOffset();
         try {
-            return endOfLast(segment, file, segment.indexedPositionAtOrBelow(position - 1), position);
+            return endOfLast(segment, file, segment.indexes().indexedPositionAtOrBelow(position - 1), position);
         } catch (BadHeaderException wrongIndex) {
             return endOfLast(segment, file, 0, position);
         }

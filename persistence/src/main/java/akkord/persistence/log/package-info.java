@@ -1,11 +1,14 @@
 /**
  * The segment log: what a partition replica keeps on disk.
  *
- * <p>{@link akkord.persistence.log.LogEnvironment} is what all logs of a node share: the open files, the
- * flusher, the recovery points. {@link akkord.persistence.log.PartitionLog} is one replica's log: a list of
+ * <p>{@link akkord.persistence.log.LogEnvironment} has the logs of one folder, which share open files, a
+ * flusher and the recovery points. {@link akkord.persistence.log.PartitionLog} is one replica's log: a list of
  * segments, written by one owner and read by anyone through an immutable snapshot. A segment is a file of
  * record batches exactly as they came, with a sparse index of offsets and one of timestamps, both of which can
  * be thrown away and built again. Where transactions were aborted there is an index of these, too.
+ *
+ * <p>A log's operations are divided by subject, over one {@code OpenLog}: {@code LogAppender} (its end), {@code LogRetention} (its
+ * start), {@code LogTruncation} and {@code LogCompaction}. {@code SegmentReader} reads.
  *
  * <p>What was forced to the disk lies below the recovery point. Above it a crash may leave anything, and
  * recovery keeps every whole, valid batch up to the first that is not. Below it anything wrong is damage, which

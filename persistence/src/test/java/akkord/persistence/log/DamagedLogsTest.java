@@ -98,8 +98,8 @@ class DamagedLogsTest {
     @Test
     void aLogWhoseNotesAreGoneAndThatIsStillThereIsOpenedWhole() throws IOException {
         f.log.close();
-        f.environment.recoveryPoints().removeIf(note -> true);
-        f.environment.recoveryPoints().write();
+        f.environment.resources().recoveryPoints().removeIf(note -> true);
+        f.environment.resources().recoveryPoints().write();
         LogFixture.copy(data, elsewhere);
         try (LogFixture after = new LogFixture(elsewhere, Map.of(), TestForce.NONE)) {
             assertThat(after.readAll()).isEqualTo(20);

@@ -52,7 +52,7 @@ class LogFlushTest {
             force.gate = new CompletableFuture<>();
             List<CompletionStage<Long>> all = new ArrayList<>();
             for (int i = 0; i < 10_000; i++) all.add((i % 2 == 0 ? log : other).flush(3));
-            assertThat(environment.flusher().queued()).isLessThanOrEqualTo(2);
+            assertThat(environment.resources().flusher().queued()).isLessThanOrEqualTo(2);
             force.gate.complete(null);
             for (CompletionStage<Long> one : all) assertThat(await(one)).isEqualTo(3);
             assertThat(force.forced.stream().filter(SEGMENT_0::equals).count()).isLessThanOrEqualTo(4);
@@ -120,7 +120,8 @@ class LogFlushTest {
             force.forced.clear();
             environment.checkpoint();
             assertThat(force.forced).containsSubsequence("orders-0", "recovery-points.tmp");
-            assertThat(environment.recoveryPoints().of(NOTE).segmentBase()).isEqualTo(12);
+            assertThat(environment.resources().recoveryPoints().of(NOTE).segmentBase())
+                    .isEqualTo(12);
         }
     }
 
@@ -132,7 +133,8 @@ class LogFlushTest {
             force.forced.clear();
             log.close();
             assertThat(force.forced).contains(SEGMENT_0);
-            assertThat(environment.recoveryPoints().of(NOTE).offset()).isEqualTo(12);
+            assertThat(environment.resources().recoveryPoints().of(NOTE).offset())
+                    .isEqualTo(12);
             environment.checkpoint();
             assertThat(force.forced).containsSubsequence(SEGMENT_0, "recovery-points.tmp");
         }
@@ -145,7 +147,7 @@ class LogFlushTest {
         fill(log, 1);
         force.onSegment = new IOException("Input/output error");
         assertThatThrownBy(log::close).hasMessageContaining("Input/output error");
-        assertThat(environment.recoveryPoints().of(NOTE).offset()).isZero();
+        assertThat(environment.resources().recoveryPoints().of(NOTE).offset()).isZero();
         assertThatThrownBy(environment::close).hasMessageContaining("a flush has failed");
     }
 

@@ -33,14 +33,14 @@ class ManyLogsTest {
     void aCleanStartOpensFiveThousandLogsWithoutReadingAnyAndKeepsFewFilesOpen() throws IOException {
         try (LogEnvironment environment = environment()) {
             for (int i = 0; i < LOGS; i++) TestLogs.fill(open(environment, i), 1);
-            assertThat(environment.files().openFiles()).isEqualTo(OPEN_FILES_MAX);
+            assertThat(environment.resources().files().openFiles()).isEqualTo(OPEN_FILES_MAX);
         }
         long begun = System.nanoTime();
         try (LogEnvironment environment = environment()) {
             PartitionLog last = null;
             for (int i = 0; i < LOGS; i++) last = open(environment, i);
             System.out.println(LOGS + " logs opened in " + (System.nanoTime() - begun) / 1_000_000 + " ms");
-            assertThat(environment.files().openFiles())
+            assertThat(environment.resources().files().openFiles())
                     .as("files that opening has touched")
                     .isZero();
             assertThat(TestLogs.readAll(last, 0)).containsExactly(0L);
@@ -49,7 +49,7 @@ class ManyLogsTest {
         Files.delete(data.resolve("log/recovery-points"));
         try (LogEnvironment environment = environment()) {
             for (int i = 0; i < 2 * OPEN_FILES_MAX; i++) open(environment, i);
-            assertThat(environment.files().openFiles()).isEqualTo(OPEN_FILES_MAX);
+            assertThat(environment.resources().files().openFiles()).isEqualTo(OPEN_FILES_MAX);
         }
     }
 }

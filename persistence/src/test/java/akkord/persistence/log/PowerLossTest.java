@@ -49,7 +49,7 @@ class PowerLossTest {
             environment.checkpoint();
             TestLogs.fill(log, 2);
             log.advanceLogStart(9);
-            environment.recoveryPoints().write();
+            environment.resources().recoveryPoints().write();
             power.strike(data, after, new Random(1), 0);
         }
         for (int starts = 0; starts < 3; starts++) {
