@@ -38,10 +38,10 @@ final class AppendIntake {
     private final ProducerOrder order = new ProducerOrder();
     private BatchAdmission admission;
 
-    AppendIntake(Replica replica, ReplicaLog log, TopicSettings settings) {
+    AppendIntake(Replica replica, MissingSpace space, ReplicaLog log, TopicSettings settings) {
         this.replica = replica;
         this.unwritten = replica.unwritten;
-        this.writer = new AppendWriter(replica, log);
+        this.writer = new AppendWriter(replica, space, log);
         this.transactions = new PartitionTransactions(replica, log);
         this.admission = admission(settings);
     }

@@ -27,11 +27,13 @@ final class AppendWriter {
     private static final Logger LOG = LoggerFactory.getLogger(AppendWriter.class);
 
     private final Replica replica;
+    private final MissingSpace space;
     private final ReplicaLog log;
     private boolean diskIsFull;
 
-    AppendWriter(Replica replica, ReplicaLog log) {
+    AppendWriter(Replica replica, MissingSpace space, ReplicaLog log) {
         this.replica = replica;
+        this.space = space;
         this.log = log;
     }
 
@@ -117,8 +119,8 @@ final class AppendWriter {
 
     private void spaceAgain() {
         diskIsFull = false;
-        replica.space.over();
-        replica.troubles.over();
+        space.over();
+        replica.controller.failureIsOver();
         LOG.atInfo().addKeyValue("partition", replica.partition).log("there is space again");
     }
 
@@ -148,8 +150,8 @@ final class AppendWriter {
                     .setCause(trouble)
                     .log(why.message());
         diskIsFull = true;
-        replica.space.missed(appends.stream().mapToLong(WrittenAppend::bytes).sum());
-        replica.troubles.report(ReplicaNews.CANNOT_WRITE);
+        space.missed(appends.stream().mapToLong(WrittenAppend::bytes).sum());
+        replica.controller.reportFailure(ReplicaNews.CANNOT_WRITE);
         long logEnd = log.logEndOffset();
         List<WrittenAppend> written =
                 appends.stream().filter(append -> append.endOffset() <= logEnd).toList();

@@ -19,27 +19,29 @@ final class Closing extends Phase {
 
     private boolean filesAreGone;
 
-    private Closing(Replica replica) {
-        super(replica);
+    private Closing(ReplicaLifecycle lifecycle) {
+        super(lifecycle);
     }
 
     /** Closes or deletes at once, answers, and lingers. */
-    static Behavior<Object> begin(Replica replica, Close close) {
-        Closing closing = new Closing(replica);
+    static Behavior<Object> begin(ReplicaLifecycle lifecycle, Close close) {
+        Replica replica = lifecycle.replica;
+        Closing closing = new Closing(lifecycle);
         if (!close.deleteFiles()) closeLog(replica);
         leave(replica);
         if (close.deleteFiles()) closing.dismiss();
         Replies.send(close.replyTo(), Closed.CLOSED);
         replica.actor.scheduleOnce(
                 replica.context.settings().closingLinger(), replica.actor.getSelf(), OwnMessage.LingerOver.LINGER_OVER);
-        return replica.become(PartitionPhase.CLOSING, close.deleteFiles() ? "deleted" : "closed", closing);
+        return lifecycle.become(PartitionPhase.CLOSING, close.deleteFiles() ? "deleted" : "closed", closing);
     }
 
     /** The actor ends, in whatever phase. */
-    static void stopped(Replica replica) {
+    static void stopped(ReplicaLifecycle lifecycle) {
+        Replica replica = lifecycle.replica;
         closeLog(replica);
         leave(replica);
-        replica.ended();
+        lifecycle.ended();
     }
 
     /** Whoever waits only for the disk is answered, because closing flushes. */
@@ -66,12 +68,12 @@ final class Closing extends Phase {
         filesAreGone = true;
         replica.log.delete(replica.assignment.latest() != null);
         replica.context.lostRecords().countsNoMore(replica.partition);
-        replica.forgetState();
+        lifecycle.forgetState();
     }
 
     @Override
     Behavior<Object> onAssign(Assign assign) {
-        return Opening.open(replica, assign);
+        return Opening.open(lifecycle, assign);
     }
 
     @Override

@@ -28,11 +28,15 @@ final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
     private final Replica replica;
+    private final MissingSpace space;
+    private final SelfRepair repair;
     private final ReplicaLog log;
     private boolean troubled;
 
-    Follower(Replica replica, ReplicaLog log) {
+    Follower(Replica replica, MissingSpace space, SelfRepair repair, ReplicaLog log) {
         this.replica = replica;
+        this.space = space;
+        this.repair = repair;
         this.log = log;
     }
 
@@ -98,9 +102,9 @@ final class Follower {
                     .setCause(trouble)
                     .log("a follower cannot take over its leader's records; it tries again");
         troubled = true;
-        replica.space.missed(size);
-        if (FolderCheck.isFull(trouble)) replica.repair.diskIsFull();
-        replica.troubles.report(ReplicaNews.CANNOT_WRITE);
+        space.missed(size);
+        if (FolderCheck.isFull(trouble)) repair.diskIsFull();
+        replica.controller.reportFailure(ReplicaNews.CANNOT_WRITE);
         Duration pause =
                 Duration.ofMillis(replica.context.brokerSettings().now().integer("replica.fetch.backoff.ms"));
         replica.actor.scheduleOnce(pause, replica.actor.getSelf(), new OwnMessage.FollowAgain(position));
@@ -108,8 +112,8 @@ final class Follower {
 
     private void overIt() {
         troubled = false;
-        replica.space.over();
-        replica.troubles.over();
+        space.over();
+        replica.controller.failureIsOver();
         LOG.atInfo().addKeyValue("partition", replica.partition).log("the follower takes over records again");
     }
 

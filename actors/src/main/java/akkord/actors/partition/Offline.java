@@ -23,47 +23,50 @@ final class Offline extends Phase {
 
     private final boolean retry;
 
-    private Offline(Replica replica, boolean retry) {
-        super(replica);
+    private Offline(ReplicaLifecycle lifecycle, boolean retry) {
+        super(lifecycle);
         this.retry = retry;
-        replica.troubles.report(ReplicaNews.OFFLINE);
+        replica.controller.reportFailure(ReplicaNews.OFFLINE);
     }
 
     /** Everyone who waits is told {@code why}; the log is closed. @param retry open it again by and by */
-    static Behavior<Object> enter(Replica replica, Refusal why, boolean retry) {
-        boolean news = !replica.isOffline();
+    static Behavior<Object> enter(ReplicaLifecycle lifecycle, Refusal why, boolean retry) {
+        Replica replica = lifecycle.replica;
+        boolean news = !lifecycle.isOffline();
         replica.stopServing(why);
         replica.log.abandon();
         replica.publish();
         replica.view.register();
         if (news) replica.announce("partition-offline", why.message());
-        return replica.become(PartitionPhase.OFFLINE, why.message(), new Offline(replica, retry));
+        return lifecycle.become(PartitionPhase.OFFLINE, why.message(), new Offline(lifecycle, retry));
     }
 
-    static Behavior<Object> damaged(Replica replica, DamagedLogException damaged) {
-        return damaged(replica, String.valueOf(damaged.getMessage()));
+    static Behavior<Object> damaged(ReplicaLifecycle lifecycle, DamagedLogException damaged) {
+        return damaged(lifecycle, String.valueOf(damaged.getMessage()));
     }
 
     /** @param what is wrong, and where */
-    static Behavior<Object> damaged(Replica replica, String what) {
-        Behavior<Object> offline = enter(replica, StorageRefusals.damaged(replica.partition, what), false);
-        replica.repair.found(what);
+    static Behavior<Object> damaged(ReplicaLifecycle lifecycle, String what) {
+        Behavior<Object> offline = enter(lifecycle, StorageRefusals.damaged(lifecycle.replica.partition, what), false);
+        lifecycle.repair.found(what);
         return offline;
     }
 
     /** The files would not do what was to be done with them. */
-    static Behavior<Object> unusable(Replica replica, IOException trouble) {
+    static Behavior<Object> unusable(ReplicaLifecycle lifecycle, IOException trouble) {
+        Replica replica = lifecycle.replica;
         return trouble instanceof DamagedLogException damaged
-                ? damaged(replica, damaged)
-                : enter(replica, StorageRefusals.cannotOpen(replica.partition, trouble), true);
+                ? damaged(lifecycle, damaged)
+                : enter(lifecycle, StorageRefusals.cannotOpen(replica.partition, trouble), true);
     }
 
-    static Behavior<Object> failed(Replica replica, RuntimeException unexpected) {
+    static Behavior<Object> failed(ReplicaLifecycle lifecycle, RuntimeException unexpected) {
+        Replica replica = lifecycle.replica;
         LOG.atError()
                 .addKeyValue("partition", replica.partition)
                 .setCause(unexpected)
                 .log("unexpected failure of a partition");
-        return enter(replica, StorageRefusals.failed(replica.partition, unexpected), true);
+        return enter(lifecycle, StorageRefusals.failed(replica.partition, unexpected), true);
     }
 
     /** Remembered for when the log can be opened; a role is of no use without it. */
@@ -71,28 +74,29 @@ final class Offline extends Phase {
     Behavior<Object> onAssign(Assign assign) {
         boolean caughtUp = replica.assignment.isCaughtUpBy(assign);
         if (caughtUp || replica.assignment.isNews(assign)) replica.assignment.take(assign);
-        replica.troubles.report(ReplicaNews.OFFLINE);
-        replica.repair.goOn();
+        replica.controller.reportFailure(ReplicaNews.OFFLINE);
+        lifecycle.repair.goOn();
         return this;
     }
 
     @Override
     Behavior<Object> onSweep(OwnMessage.Sweep due) {
         Assign assigned = replica.assignment.latest();
-        replica.troubles.report(ReplicaNews.OFFLINE);
-        replica.repair.goOn();
+        replica.controller.reportFailure(ReplicaNews.OFFLINE);
+        lifecycle.repair.goOn();
         boolean again = retry && due == OwnMessage.Sweep.SEGMENTS;
-        return again && assigned != null ? Opening.open(replica, assigned) : this;
+        return again && assigned != null ? Opening.open(lifecycle, assigned) : this;
     }
 
     @Override
     Behavior<Object> onDamageAnswered(OwnMessage.DamageAnswered answered) {
-        return replica.repair.answered(answered.decided(), this);
+        Assign decided = lifecycle.repair.answered(answered.decided());
+        return decided == null ? this : Opening.copyAnew(lifecycle, decided);
     }
 
     @Override
     Behavior<Object> onClose(Close close) {
-        return Closing.begin(replica, close);
+        return Closing.begin(lifecycle, close);
     }
 
     @Override

@@ -16,16 +16,17 @@ import java.util.Objects;
 /** First phase: waits to be told what it is a replica of, then opens the log. Next: {@link Serving} or {@link Offline}. */
 final class Opening extends Phase {
 
-    private Opening(Replica replica) {
-        super(replica);
+    private Opening(ReplicaLifecycle lifecycle) {
+        super(lifecycle);
     }
 
-    static Behavior<Object> first(Replica replica) {
-        return new Opening(replica);
+    static Behavior<Object> first(ReplicaLifecycle lifecycle) {
+        return new Opening(lifecycle);
     }
 
     /** Opens the log for {@code assign}; blocks as long as recovery takes. */
-    static Behavior<Object> open(Replica replica, Assign assign) {
+    static Behavior<Object> open(ReplicaLifecycle lifecycle, Assign assign) {
+        Replica replica = lifecycle.replica;
         replica.assignment.take(assign);
         BrokerSettings defaults = replica.context.brokerSettings().now();
         TopicSettings settings = TopicConfigSchema.resolve(assign.config(), defaults);
@@ -37,25 +38,40 @@ final class Opening extends Phase {
                     replica.assignment.minInSync(settings, replica.state().minInsyncReplicas());
             replica.opened(log, new ReplicaEvent.Assigned(assign.image(), minInSync));
             replica.view.register();
-            replica.repair.decided(assign.image());
-            if (replica.isOffline()) replica.announce("partition-online", replica.partition + " is open again");
+            lifecycle.repair.decided(assign.image());
+            if (lifecycle.isOffline()) replica.announce("partition-online", replica.partition + " is open again");
             // they may have changed before anyone could find this replica to tell it
             if (replica.context.brokerSettings().now() != defaults)
                 replica.actor.getSelf().tell(OwnMessage.SettingsChanged.SETTINGS_CHANGED);
-            return replica.become(PartitionPhase.SERVING, "the log is open", new Serving(replica, log, settings));
+            return lifecycle.become(PartitionPhase.SERVING, "the log is open", new Serving(lifecycle, log, settings));
         } catch (IOException trouble) {
-            return Offline.unusable(replica, trouble);
+            return Offline.unusable(lifecycle, trouble);
         }
+    }
+
+    /** Sets a damaged log aside, and opens an empty one that is filled from the leader. */
+    static Behavior<Object> copyAnew(ReplicaLifecycle lifecycle, Assign decided) {
+        String damage = lifecycle.repair.closeDamagedLog();
+        lifecycle.forgetState();
+        try {
+            lifecycle.repair.setAside(decided, damage);
+        } catch (IOException trouble) {
+            lifecycle.replica.assignment.take(decided);
+            Behavior<Object> offline = Offline.unusable(lifecycle, trouble);
+            lifecycle.repair.stillDamaged(damage);
+            return offline;
+        }
+        return open(lifecycle, decided);
     }
 
     @Override
     Behavior<Object> onAssign(Assign assign) {
-        return open(replica, assign);
+        return open(lifecycle, assign);
     }
 
     @Override
     Behavior<Object> onClose(Close close) {
-        return Closing.begin(replica, close);
+        return Closing.begin(lifecycle, close);
     }
 
     @Override

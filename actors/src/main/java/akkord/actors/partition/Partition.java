@@ -26,8 +26,8 @@ public final class Partition {
     /** A replica that opens its log when it is first assigned. */
     public static Behavior<PartitionCommand> create(PartitionContext context, TopicPartition partition) {
         return Behaviors.<Object>setup(actor -> {
-                    Replica replica = new Replica(context, partition, actor);
-                    return Behaviors.intercept(() -> new FailureGuard(replica), Opening.first(replica));
+                    ReplicaLifecycle lifecycle = new ReplicaLifecycle(new Replica(context, partition, actor));
+                    return Behaviors.intercept(() -> new FailureGuard(lifecycle), Opening.first(lifecycle));
                 })
                 .narrow();
     }
@@ -38,13 +38,13 @@ public final class Partition {
      */
     private static final class FailureGuard extends BehaviorInterceptor<Object, Object> {
 
-        private final Replica replica;
+        private final ReplicaLifecycle lifecycle;
         private final BlockingMessages blocking;
 
-        FailureGuard(Replica replica) {
+        FailureGuard(ReplicaLifecycle lifecycle) {
             super(Object.class);
-            this.replica = replica;
-            this.blocking = new BlockingMessages(replica);
+            this.lifecycle = lifecycle;
+            this.blocking = new BlockingMessages(lifecycle.replica);
         }
 
         @Override
@@ -54,9 +54,9 @@ public final class Partition {
                 Object now = blocking.next(message);
                 return now == null ? Behaviors.same() : target.apply(ctx, now);
             } catch (UncheckedIOException trouble) {
-                return Offline.unusable(replica, Objects.requireNonNull(trouble.getCause()));
+                return Offline.unusable(lifecycle, Objects.requireNonNull(trouble.getCause()));
             } catch (RuntimeException unexpected) {
-                return Offline.failed(replica, unexpected);
+                return Offline.failed(lifecycle, unexpected);
             }
         }
 

@@ -4,6 +4,7 @@ import akkord.actors.partition.replication.LostRecords;
 import akkord.actors.partition.replication.Replication;
 import akkord.actors.partition.storage.ReplicaLogs;
 import akkord.protocol.config.LiveSettings;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.time.SteadyTime;
 import akkord.protocol.transaction.TransactionAccess;
@@ -55,6 +56,14 @@ public record PartitionContext(
     public void nodeConfigChanged(Map<Integer, Map<String, String>> nodeConfig) {
         if (!brokerSettings.update(nodeConfig)) return;
         for (PartitionHandle handle : registry.handles()) handle.tell(OwnMessage.SettingsChanged.SETTINGS_CHANGED);
+    }
+
+    /** Adds an event about the partition to the cluster's log, for operators. */
+    void announce(TopicPartition partition, String kind, String message) {
+        events.tell(
+                kind,
+                message,
+                Map.of("topic", partition.topic(), "partition", Integer.toString(partition.partition())));
     }
 
     /** What records and their producers are dated by. Whatever waits goes by {@link SteadyTime}. */

@@ -39,11 +39,13 @@ import java.util.List;
  */
 abstract class Phase extends AbstractBehavior<Object> {
 
+    final ReplicaLifecycle lifecycle;
     final Replica replica;
 
-    Phase(Replica replica) {
-        super(replica.actor);
-        this.replica = replica;
+    Phase(ReplicaLifecycle lifecycle) {
+        super(lifecycle.replica.actor);
+        this.lifecycle = lifecycle;
+        this.replica = lifecycle.replica;
     }
 
     @Override
@@ -158,7 +160,7 @@ abstract class Phase extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onLookForSpace() {
-        replica.space.look();
+        lifecycle.space.look();
         return this;
     }
 
@@ -251,7 +253,7 @@ abstract class Phase extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onPostStop() {
-        Closing.stopped(replica);
+        Closing.stopped(lifecycle);
         return this;
     }
 }

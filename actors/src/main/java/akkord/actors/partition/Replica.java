@@ -1,14 +1,18 @@
 package akkord.actors.partition;
 
-import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaEffect;
 import akkord.actors.partition.core.ReplicaEffect.Answer;
 import akkord.actors.partition.core.ReplicaEffect.AnswerDeletion;
 import akkord.actors.partition.core.ReplicaEffect.Flush;
+import akkord.actors.partition.core.ReplicaEffect.Follow;
 import akkord.actors.partition.core.ReplicaEffect.HighWatermarkMoved;
 import akkord.actors.partition.core.ReplicaEffect.LeadershipChanged;
+import akkord.actors.partition.core.ReplicaEffect.ProposeIsr;
+import akkord.actors.partition.core.ReplicaEffect.ReportDamage;
+import akkord.actors.partition.core.ReplicaEffect.ReportReturn;
+import akkord.actors.partition.core.ReplicaEffect.StopFollowing;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.ReplicaState;
 import akkord.actors.partition.core.ReplicaTimes;
@@ -20,17 +24,13 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.time.SteadyTime;
 import java.util.List;
-import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The core of a replica and what runs its effects: each event goes in by {@link #step}, what the core has become is
- * published, and what it wants is done. The phases of the replica's actor share it, and only they touch it.
+ * Drives a replica's core: {@link #step} gives it an event, publishes its new state, and runs its effects. The classes that run
+ * effects ({@link FollowerEffects}, {@link ControllerRequests}) do not know this one. The phases and their parts call it, and it
+ * calls none of them. Only used on the replica's actor.
  */
 final class Replica {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
     final PartitionContext context;
     final TopicPartition partition;
@@ -40,13 +40,10 @@ final class Replica {
     final PublishedView view;
     final UnwrittenAppends unwritten;
     final WaitingReaders readers;
-    final TroubleReports troubles;
-    final MissingSpace space;
-    final SelfRepair repair;
-    private final ReplicationEffects replication;
+    final ControllerRequests controller;
+    private final FollowerEffects follower;
     private final WakeTimer timer;
     private ReplicaCore core;
-    private PartitionPhase phase = PartitionPhase.OPENING;
 
     Replica(PartitionContext context, TopicPartition partition, ActorContext<Object> actor) {
         this.context = context;
@@ -57,12 +54,10 @@ final class Replica {
         this.view = new PublishedView(partition, context.registry(), actor.getSelf(), core);
         this.unwritten = new UnwrittenAppends(context.settings());
         this.readers = new WaitingReaders(context.settings().fetchWaitersMax());
-        this.troubles = new TroubleReports(this);
-        this.space = new MissingSpace(this);
-        this.repair = new SelfRepair(this);
-        this.replication = new ReplicationEffects(this);
+        this.controller = new ControllerRequests(context, partition, assignment, actor.getSelf());
+        this.follower = new FollowerEffects(
+                context, partition, assignment, actor.getSelf().narrow(), log, readers);
         this.timer = new WakeTimer(actor);
-        context.registry().count(phase, 1);
     }
 
     private static ReplicaCore newCore(PartitionContext context, TopicPartition partition) {
@@ -80,7 +75,7 @@ final class Replica {
                 context.settings().followRetryInterval().toMillis());
     }
 
-    /** To be asked; what happens is told by {@link #step}. */
+    /** For queries and settings. Events go through {@link #step}. */
     ReplicaCore core() {
         return core;
     }
@@ -89,14 +84,17 @@ final class Replica {
         return core.state();
     }
 
-    /** Whatever comes of this partition here later is another replica, of which nobody knows anything yet. */
-    void forgetState() {
-        space.over();
-        core = newCore(context, partition);
-        repair.forget();
+    /** Consumers with {@code read_committed} read below it. */
+    long lastStableOffset() {
+        return log.lastStableOffset(core.state());
     }
 
-    /** Takes over a log that was opened; nobody sees it before the replica has its role. */
+    /** Replaces the core by a new one, after the log was deleted or set aside. */
+    void resetCore() {
+        core = newCore(context, partition);
+    }
+
+    /** Takes over a log that has just been opened. Its view is published together with the replica's role. */
     void opened(ReplicaLog newLog, ReplicaEvent.Assigned role) {
         log.opened(newLog);
         timer.reset();
@@ -114,86 +112,61 @@ final class Replica {
                 context.logs().highWatermark(partition));
     }
 
-    /** Asks the core, publishes what it has become, then runs what it wants done. */
+    /** The state is published before the effects run, so that a woken reader finds it. */
     void step(ReplicaEvent event) {
         ReplicaState before = core.state();
-        List<ReplicaEffect> wanted = core.on(event, SteadyTime.millis());
+        List<ReplicaEffect> effects = core.on(event, SteadyTime.millis());
         if (core.state() != before) publish();
         boolean compactionChanged = view.publishCompaction(core);
         if (compactionChanged
                 || core.state().logEndOffset() != before.logEndOffset()
                 || core.state().logStartOffset() != before.logStartOffset()) readers.logMoved();
-        wanted.forEach(this::run);
+        effects.forEach(this::run);
         if (core.state() != before) readers.stableBelow(lastStableOffset());
         timer.wakeAt(core.wakeAtMillis());
     }
 
+    /** The {@link WakeTimer} has fired. */
     void woken() {
         timer.reset();
         step(new ReplicaEvent.TimePassed());
     }
 
-    /** Everyone who waits is told {@code why}. */
+    /** Refuses all waiting requests with {@code why}. */
     void stopServing(Refusal why) {
-        List<ReplicaEffect> wanted = core.on(new ReplicaEvent.StoppedServing(why), SteadyTime.millis());
+        List<ReplicaEffect> effects = core.on(new ReplicaEvent.StoppedServing(why), SteadyTime.millis());
         publish();
-        wanted.forEach(this::run);
+        effects.forEach(this::run);
     }
 
     void publish() {
         view.publish(core, lastStableOffset(), assignment.topicId(), log.get());
     }
 
-    /** Readers of committed records read below it. */
-    long lastStableOffset() {
-        return log.lastStableOffset(core.state());
-    }
-
     private void run(ReplicaEffect effect) {
         if (effect instanceof Answer answer) answer.replyTo().send(answer.result());
-        else if (effect instanceof AnswerDeletion deletion) Replies.send(deletion.replyTo(), deletion.result());
         else if (effect instanceof HighWatermarkMoved moved) readers.highWatermarkMoved(moved.from(), moved.to());
-        else if (effect instanceof LeadershipChanged) leadershipChanged();
         else if (effect instanceof Flush flush) log.flush(flush.upToOffset());
-        else replication.run(effect);
+        else if (effect instanceof Follow follow) follower.follow(follow.position());
+        else if (effect instanceof StopFollowing) follower.stopFollowing();
+        else if (effect instanceof AnswerDeletion deletion) Replies.send(deletion.replyTo(), deletion.result());
+        else if (effect instanceof LeadershipChanged) leadershipChanged();
+        else if (effect instanceof ProposeIsr propose) controller.proposeIsr(propose);
+        else if (effect instanceof ReportReturn report) controller.reportReturn(report, log.opening());
+        else if (effect instanceof ReportDamage report) controller.reportDamage(report);
+        else step(follower.changeLog(effect));
     }
 
-    /** Appends are refused behind those that wait to be acknowledged and before whatever comes now. */
+    /** Unwritten appends are refused after those that waited for acknowledgement, so producers get responses in order. */
     private void leadershipChanged() {
         readers.leadershipChanged();
         Refusal why = core.refusals().ofLeaderRequest();
         if (why != null) unwritten.refuseAll(why);
     }
 
-    boolean isOffline() {
-        return phase == PartitionPhase.OFFLINE;
-    }
-
-    /** The one place where the phase changes. */
-    Behavior<Object> become(PartitionPhase next, String why, Behavior<Object> behavior) {
-        LOG.atDebug()
-                .addKeyValue("partition", partition)
-                .addKeyValue("from", phase)
-                .addKeyValue("to", next)
-                .log(why);
-        context.registry().count(phase, -1);
-        context.registry().count(next, 1);
-        phase = next;
-        return behavior;
-    }
-
-    /** The actor ends: the replica is in no phase any more. */
-    void ended() {
-        context.registry().count(phase, -1);
-    }
-
-    /** For the people who run the cluster. */
+    /** See {@link PartitionContext#announce}. */
     void announce(String kind, String message) {
-        context.events()
-                .tell(
-                        kind,
-                        message,
-                        Map.of("topic", partition.topic(), "partition", Integer.toString(partition.partition())));
+        context.announce(partition, kind, message);
     }
 
     TopicTraffic traffic() {

@@ -1,14 +1,9 @@
 package akkord.actors.partition;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
 import akkord.actors.partition.core.DamagedReplica;
-import akkord.actors.partition.core.ReplicaEffect.ReportDamage;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.ReplicaLogs;
 import akkord.actors.partition.storage.StorageRefusals;
-import akkord.protocol.controller.ControllerCommand.ReplicaNews;
-import akkord.protocol.controller.ControllerCommand.ReplicaReport;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
@@ -90,35 +85,26 @@ final class SelfRepair {
         else if (assigned.image().inSyncReplicas().equals(List.of(replica.context.nodeId()))) tellThatItWaits();
     }
 
-    void report(ReportDamage effect) {
-        ReplicaReport report = new ReplicaReport(
-                replica.assignment.topicId(), replica.partition.partition(), effect.leaderEpoch(), ReplicaNews.DAMAGED);
-        ActorRef<Object> self = replica.actor.getSelf();
-        replica.context.replication().controller().report(report).whenComplete((outcome, failure) -> {
-            if (failure != null)
-                LOG.atInfo()
-                        .addKeyValue("partition", replica.partition)
-                        .log("the controller has not heard that a log is damaged: {}", failure.toString());
-            self.tell(new OwnMessage.DamageAnswered(outcome == null ? null : outcome.image()));
-        });
-    }
-
-    /** @param present the phase that stays if nobody can do without this replica */
-    Behavior<Object> answered(@Nullable PartitionImage decided, Behavior<Object> present) {
+    /**
+     * Takes the controller's response to the report of damage. Returns the assignment with which the log is to be copied again, or
+     * null if it must stay for now.
+     */
+    @Nullable
+    Assign answered(@Nullable PartitionImage decided) {
         Assign known = replica.assignment.latest();
-        if (known == null) return present;
+        if (known == null) return null;
         if (decided == null) {
             replica.step(new ReplicaEvent.DamageAnswered(null));
-            return present;
+            return null;
         }
         boolean isNews = decided.partitionEpoch() > known.image().partitionEpoch();
         replica.step(new ReplicaEvent.DamageAnswered(isNews ? decided : known.image()));
         if (replica.core().damage().isDispensable()) {
             Assign latest = isNews ? replica.assignment.answered(decided) : null;
-            return copyAnew(latest == null ? known : latest);
+            return latest == null ? known : latest;
         }
         if (decided.leader() == replica.context.nodeId()) tellThatItWaits();
-        return present;
+        return null;
     }
 
     private void tellThatItWaits() {
@@ -130,7 +116,8 @@ final class SelfRepair {
                         + " has; if none can, restore the file from a backup");
     }
 
-    private Behavior<Object> copyAnew(Assign decided) {
+    /** Stops serving and closes the damaged log. Returns the description of the damage. */
+    String closeDamagedLog() {
         String what = Objects.requireNonNull(damage);
         noteWhatThereWas();
         replica.stopServing(StorageRefusals.copiedAnew(replica.partition));
@@ -139,24 +126,24 @@ final class SelfRepair {
         boolean again = notBeforeMillis != Long.MIN_VALUE && nowMillis - notBeforeMillis < PAUSE_MILLIS_MAX;
         pauseMillis = again ? Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX) : PAUSE_MILLIS_MIN;
         notBeforeMillis = nowMillis + pauseMillis;
-        // of the next one that has this name here nothing is known yet, nor counted on
-        replica.forgetState();
-        try {
-            long bytes = replica.context.logs().setAside(replica.partition, decided.topicId());
-            tell(
-                    "replica-repair-begun",
-                    "is copied anew from node " + decided.image().leader() + "; " + bytes
-                            + " bytes are set aside until that is done: " + what);
-        } catch (IOException trouble) {
-            replica.assignment.take(decided);
-            Behavior<Object> offline = Offline.unusable(replica, trouble);
-            // by and by it is opened again as it is
-            damage = what;
-            return offline;
-        }
+        return what;
+    }
+
+    /** Moves the closed log out of the way, so that the next opening finds an empty one. */
+    void setAside(Assign decided, String what) throws IOException {
+        long nowMillis = SteadyTime.millis();
+        long bytes = replica.context.logs().setAside(replica.partition, decided.topicId());
+        tell(
+                "replica-repair-begun",
+                "is copied anew from node " + decided.image().leader() + "; " + bytes
+                        + " bytes are set aside until that is done: " + what);
         replica.context.lostRecords().countsNoMore(replica.partition);
         begunMillis = nowMillis;
-        return Opening.open(replica, decided);
+    }
+
+    /** The log could not be set aside, so it will be opened again with its damage. */
+    void stillDamaged(String what) {
+        damage = what;
     }
 
     /** Only where that is set aside now, and not a copy of it that was damaged, too. */

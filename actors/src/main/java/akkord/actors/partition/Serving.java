@@ -42,12 +42,12 @@ final class Serving extends Phase {
     private final LogRelocation relocation;
     private TopicSettings settings;
 
-    Serving(Replica replica, ReplicaLog log, TopicSettings settings) {
-        super(replica);
+    Serving(ReplicaLifecycle lifecycle, ReplicaLog log, TopicSettings settings) {
+        super(lifecycle);
         this.log = log;
         this.settings = settings;
-        this.appends = new AppendIntake(replica, log, settings);
-        this.follower = new Follower(replica, log);
+        this.appends = new AppendIntake(replica, lifecycle.space, log, settings);
+        this.follower = new Follower(replica, lifecycle.space, lifecycle.repair, log);
         this.upkeep = new LogUpkeep(replica, log);
         this.relocation = new LogRelocation(replica, log);
     }
@@ -60,7 +60,7 @@ final class Serving extends Phase {
             appends.take(append);
             return this;
         } catch (DamagedLogException damaged) {
-            return Offline.damaged(replica, damaged);
+            return Offline.damaged(lifecycle, damaged);
         }
     }
 
@@ -70,7 +70,7 @@ final class Serving extends Phase {
             appends.takePrepared(prepared.append(), prepared.outcome());
             return this;
         } catch (DamagedLogException damaged) {
-            return Offline.damaged(replica, damaged);
+            return Offline.damaged(lifecycle, damaged);
         }
     }
 
@@ -80,7 +80,7 @@ final class Serving extends Phase {
             appends.takeJoined(joined);
             return this;
         } catch (DamagedLogException damaged) {
-            return Offline.damaged(replica, damaged);
+            return Offline.damaged(lifecycle, damaged);
         }
     }
 
@@ -90,7 +90,7 @@ final class Serving extends Phase {
             appends.endTransaction(end);
             return this;
         } catch (DamagedLogException damaged) {
-            return Offline.damaged(replica, damaged);
+            return Offline.damaged(lifecycle, damaged);
         }
     }
 
@@ -105,7 +105,7 @@ final class Serving extends Phase {
             appends.write();
             return this;
         } catch (DamagedLogException damaged) {
-            return Offline.damaged(replica, damaged);
+            return Offline.damaged(lifecycle, damaged);
         }
     }
 
@@ -123,7 +123,7 @@ final class Serving extends Phase {
             follower.onRecords(records);
             return this;
         } catch (DamagedLogException damaged) {
-            return Offline.damaged(replica, damaged);
+            return Offline.damaged(lifecycle, damaged);
         }
     }
 
@@ -212,7 +212,7 @@ final class Serving extends Phase {
         replica.core().cleanupPolicy(settings.cleanupPolicy());
         int minInSync = replica.assignment.minInSync(settings, replica.state().minInsyncReplicas());
         replica.step(new ReplicaEvent.Assigned(assign.image(), minInSync));
-        replica.repair.decided(assign.image());
+        lifecycle.repair.decided(assign.image());
     }
 
     // The log and time
@@ -229,10 +229,10 @@ final class Serving extends Phase {
     Behavior<Object> onSweep(OwnMessage.Sweep due) {
         try {
             upkeep.sweep(due);
-            replica.repair.goOn();
+            lifecycle.repair.goOn();
             return this;
         } catch (DamagedLogException damaged) {
-            return Offline.damaged(replica, damaged);
+            return Offline.damaged(lifecycle, damaged);
         }
     }
 
@@ -258,7 +258,7 @@ final class Serving extends Phase {
             relocation.goOn();
             return this;
         } catch (IOException trouble) {
-            return Offline.unusable(replica, trouble);
+            return Offline.unusable(lifecycle, trouble);
         }
     }
 
@@ -267,26 +267,28 @@ final class Serving extends Phase {
         if (!replica.log.isOpening(done.opening())) return this;
         Throwable failure = done.failure();
         if (failure != null)
-            return Offline.enter(replica, StorageRefusals.cannotFlush(replica.partition, log.folder(), failure), false);
+            return Offline.enter(
+                    lifecycle, StorageRefusals.cannotFlush(replica.partition, log.folder(), failure), false);
         replica.step(new ReplicaEvent.Flushed(done.offset()));
         return this;
     }
 
     @Override
     Behavior<Object> onReportDamage(ReportDamage damage) {
-        return replica.repair.hasJustBegunAnew() ? this : Offline.damaged(replica, damage.message());
+        return lifecycle.repair.hasJustBegunAnew() ? this : Offline.damaged(lifecycle, damage.message());
     }
 
     /** The rest can be read, and written: it serves on until others do. */
     @Override
     Behavior<Object> onReportBadBatch(ReportBadBatch bad) {
-        replica.repair.found(bad);
+        lifecycle.repair.found(bad);
         return this;
     }
 
     @Override
     Behavior<Object> onDamageAnswered(OwnMessage.DamageAnswered answered) {
-        return replica.repair.answered(answered.decided(), this);
+        Assign decided = lifecycle.repair.answered(answered.decided());
+        return decided == null ? this : Opening.copyAnew(lifecycle, decided);
     }
 
     @Override
@@ -299,7 +301,7 @@ final class Serving extends Phase {
     @Override
     Behavior<Object> onClose(Close close) {
         write();
-        return Closing.begin(replica, close);
+        return Closing.begin(lifecycle, close);
     }
 
     @Override

@@ -13,13 +13,19 @@
  *                        '-----------------------------------------'
  * </pre>
  *
- * One class a phase, with the way into it. They share a {@code Replica}: the core, and what runs its effects. Beside it
- * stand {@code CurrentLog} (the log, opened and closed), {@code PublishedView} (what the node sees),
- * {@code WaitingReaders} (fetches that found nothing) and {@code UnwrittenAppends}. While it serves, {@code AppendIntake}
- * and {@code AppendWriter} bring producers' records into the log, {@code PartitionTransactions} begins and ends transactions
- * there, {@code Follower} takes over a leader's records, {@code LogUpkeep} removes old ones, and {@code SelfRepair} has a damaged log
- * copied anew. What is left in the
- * mailbox of an actor that died is answered by {@code StrayCommands}.
+ * Each phase is a class. Calls go only downwards through these layers:
+ *
+ * <ol>
+ *   <li>The phases, which hand on a {@code ReplicaLifecycle}.
+ *   <li>Their parts. {@code AppendIntake} and {@code AppendWriter} append producers' records, {@code PartitionTransactions} begins and
+ *       ends transactions, {@code Follower} appends a leader's records, {@code LogUpkeep} removes old ones, and {@code SelfRepair}
+ *       handles a damaged log.
+ *   <li>{@code Replica}, which steps the core.
+ *   <li>The targets of the core's effects: {@code CurrentLog}, {@code PublishedView}, {@code WaitingReaders}, {@code
+ *       UnwrittenAppends}, {@code FollowerEffects} and {@code ControllerRequests}.
+ * </ol>
+ *
+ * {@code StrayCommands} answers the messages that are left in the mailbox of a stopped actor.
  *
  * <p>What knows neither {@code Replica} nor the actor's own messages lies in packages below this one: {@code storage}, {@code append},
  * {@code fetch} and {@code replication}. Whatever steps the core is here, so that no other package can.

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a replica tells the controller when it is of no use, so that others need not wait for it. */
-class TroubleReportsTest {
+class FailureReportsTest {
 
     /** The reports are counted, and a slow machine must not add one. */
     private static final Duration NO_REPEATS = Duration.ofHours(1);
