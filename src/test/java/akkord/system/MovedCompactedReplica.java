@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A compacted partition on nodes 1 and 2 moves to node 3, which copies the start of the log from node 1 and the rest from node 2.
- * Node 2 compacts all the time, and node 1 is never dirty enough. The nodes need {@link CompactedTopic#SOON}.
+ * Node 2 compacts all the time, and node 1 is never dirty enough. Later it moves back to node 1, which still has its old log. The
+ * nodes need {@link CompactedTopic#SOON}.
  */
 final class MovedCompactedReplica {
 
@@ -52,15 +53,18 @@ final class MovedCompactedReplica {
         this.nodes = nodes;
     }
 
-    /** Leaves node 1 killed. */
     static void showsNoAbortedRecordAndNoDeletedKey(RunningNode... nodes) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers(nodes)))) {
             MovedCompactedReplica replica = new MovedCompactedReplica(admin, nodes);
             replica.create();
             replica.abortAndDelete();
             replica.moveAndKillTheSource();
-            assertThat(replica.latestValues())
-                    .containsOnly(Map.entry("overwritten", "committed"), Map.entry("next", "committed"));
+            Map<String, String> moved = replica.latestValues();
+            replica.deleteAndMoveBack();
+            assertThat(List.of(moved, replica.latestValues()))
+                    .containsExactly(
+                            Map.of("overwritten", "committed", "next", "committed"),
+                            Map.of("overwritten", "committed"));
         }
     }
 
@@ -93,16 +97,32 @@ final class MovedCompactedReplica {
             transactional.beginTransaction();
             send(transactional, "next", "committed");
             transactional.commitTransaction();
-            long tombstone = send(plain, "deleted", null);
-            await(
-                    "node 2 has removed the tombstone",
-                    () -> {
-                        plain.send(record("filler-0", "closes a segment"));
-                        List<Long> offsets = storedOffsets(nodes[1]);
-                        return !offsets.contains(tombstone) && offsets.stream().anyMatch(later -> later > tombstone);
-                    },
-                    nodes);
+            delete(plain, "deleted", nodes[1]);
         }
+    }
+
+    /** Returns when {@code node} has removed the tombstone. */
+    private void delete(KafkaProducer<String, String> producer, String key, RunningNode node) throws Exception {
+        long tombstone = send(producer, key, null);
+        await(
+                "node " + node.nodeId() + " has removed the tombstone",
+                () -> {
+                    producer.send(record("filler-0", "closes a segment"));
+                    List<Long> offsets = storedOffsets(node);
+                    return !offsets.contains(tombstone) && offsets.stream().anyMatch(later -> later > tombstone);
+                },
+                nodes);
+    }
+
+    /** Node 1 is a replica again when it starts, so it does not delete its old log as a stray. */
+    private void deleteAndMoveBack() throws Exception {
+        setOnNode(3, "log.cleaner.min.cleanable.ratio", "0");
+        try (KafkaProducer<String, String> producer = producer(Map.of())) {
+            delete(producer, "next", nodes[2]);
+        }
+        reassign(1);
+        nodes[0].restart();
+        awaitPartition("node 1 leads again", partition -> isLeader(partition, 1));
     }
 
     private void moveAndKillTheSource() throws Exception {
