@@ -7,6 +7,7 @@ import akkord.persistence.folders.FolderCheck;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.metrics.TopicTraffic;
+import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.LogReader.EpochEnd;
@@ -27,11 +28,15 @@ final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
     private final Replica replica;
+    private final MissingSpace space;
+    private final SelfRepair repair;
     private final ReplicaLog log;
     private boolean troubled;
 
-    Follower(Replica replica, ReplicaLog log) {
+    Follower(Replica replica, MissingSpace space, SelfRepair repair, ReplicaLog log) {
         this.replica = replica;
+        this.space = space;
+        this.repair = repair;
         this.log = log;
     }
 
@@ -43,7 +48,7 @@ final class Follower {
             FetchPosition position = records.position();
             if (!replica.core().awaits(position)) return;
             if (size > 0) append(bytes, position, records.highWatermark());
-            replicated(position, records.highWatermark(), records.logStartOffset(), size);
+            replicated(position, records.highWatermark(), records.logStartOffset(), records.compaction(), size);
             if (troubled && size > 0) overIt();
         } catch (DamagedLogException damaged) {
             throw damaged;
@@ -55,10 +60,16 @@ final class Follower {
     }
 
     /** @param bytes that the log has grown by */
-    private void replicated(FetchPosition position, long highWatermark, long logStartOffset, long bytes) {
+    private void replicated(
+            FetchPosition position,
+            long highWatermark,
+            long logStartOffset,
+            CompactionProgress compaction,
+            long bytes) {
         long logEnd = log.logEndOffset();
         if (bytes > 0) replica.readers.wrote(logEnd, bytes);
-        replica.step(new ReplicaEvent.Replicated(position, logEnd, log.lastEpoch(), highWatermark, logStartOffset));
+        replica.step(new ReplicaEvent.Replicated(
+                position, logEnd, log.lastEpoch(), highWatermark, logStartOffset, compaction));
     }
 
     private void append(ByteBuffer bytes, FetchPosition position, long highWatermark) throws IOException {
@@ -91,9 +102,9 @@ final class Follower {
                     .setCause(trouble)
                     .log("a follower cannot take over its leader's records; it tries again");
         troubled = true;
-        replica.space.missed(size);
-        if (FolderCheck.isFull(trouble)) replica.repair.diskIsFull();
-        replica.troubles.report(ReplicaNews.CANNOT_WRITE);
+        space.missed(size);
+        if (FolderCheck.isFull(trouble)) repair.diskIsFull();
+        replica.controller.reportFailure(ReplicaNews.CANNOT_WRITE);
         Duration pause =
                 Duration.ofMillis(replica.context.brokerSettings().now().integer("replica.fetch.backoff.ms"));
         replica.actor.scheduleOnce(pause, replica.actor.getSelf(), new OwnMessage.FollowAgain(position));
@@ -101,8 +112,8 @@ final class Follower {
 
     private void overIt() {
         troubled = false;
-        replica.space.over();
-        replica.troubles.over();
+        space.over();
+        replica.controller.failureIsOver();
         LOG.atInfo().addKeyValue("partition", replica.partition).log("the follower takes over records again");
     }
 
@@ -110,7 +121,13 @@ final class Follower {
     void onAgain(OwnMessage.FollowAgain again) {
         if (!replica.core().awaits(again.position())) return;
         boolean grown = log.logEndOffset() > again.position().fetchOffset();
-        if (grown) replicated(again.position(), replica.state().highWatermark(), log.logStartOffset(), 1);
+        if (grown)
+            replicated(
+                    again.position(),
+                    replica.state().highWatermark(),
+                    log.logStartOffset(),
+                    replica.core().compaction().all(),
+                    1);
         else replica.step(new ReplicaEvent.FollowFailed(again.position()));
     }
 

@@ -23,7 +23,7 @@ record Scenario(
     static final int LAG_MILLIS_MAX = 400;
 
     static Scenario draw(World world, Kind kind) {
-        int nodes = (world.chance(0.4) ? 4 : 3) + (kind == Kind.BALANCE ? 1 : 0);
+        int nodes = (world.chance(0.4) ? 4 : 3) + (kind == Kind.BALANCE || kind == Kind.COMPACTION ? 1 : 0);
         Durability durability = world.chance(0.4) ? Durability.DISK : Durability.PAGE_CACHE;
         return new Scenario(
                 nodes,
@@ -34,7 +34,8 @@ record Scenario(
                 world.chance(0.5) ? 0 : world.random.nextDouble() * 0.1,
                 world.between(5, 60),
                 world.chance(0.8) ? world.between(5, 40) : world.between(100, 400),
-                world.between(2, 12),
+                // replicas need some calm to agree on their compaction
+                kind == Kind.COMPACTION ? world.between(1, 3) : world.between(2, 12),
                 world.between(2_000, 6_000));
     }
 
