@@ -60,7 +60,9 @@ class GroupFailoverTest {
         "-Dbroker.group.consumer.min.session.timeout.ms=15000",
         "-Dbroker.group.consumer.heartbeat.interval.ms=2000",
         "-Dbroker.group.consumer.min.heartbeat.interval.ms=2000",
-        "-Dakkord.share.dead-letters.retry-max=2s"
+        "-Dakkord.share.dead-letters.retry-max=2s",
+        // the coordinator of a group without members is still loaded when its node is paused
+        "-Dakkord.group.passivate-after-request=1m"
     };
 
     private static final String MORTAL = "reader-c";
@@ -118,6 +120,23 @@ class GroupFailoverTest {
                     .map(member -> member.rackId().orElse("none"))
                     .containsExactlyInAnyOrderElementsOf(near.keySet());
         }
+    }
+
+    @Test
+    @Order(0)
+    void lateRequestsAtOtherNodesChangeNothing() throws Exception {
+        create(new NewTopic("late", 1, (short) 3));
+        LateRequests late = new LateRequests(cluster, "late");
+        late.onlyTheGroupsNodeChangesIt();
+        late.onlyTheTransactionsNodeEndsIt();
+        late.grpcRefusesThemByTheirNumbers();
+    }
+
+    @Test
+    @Order(5)
+    void pausedCoordinatorsReturnNoStaleOffsets() throws Exception {
+        create(new NewTopic("paused", 1, (short) 3));
+        new LateRequests(cluster, "paused").aPausedCoordinatorReturnsNoStaleOffset();
     }
 
     private static Map<String, Set<Integer>> partitionsOnRacks() throws Exception {
@@ -299,7 +318,7 @@ class GroupFailoverTest {
         return shared;
     }
 
-    /** Last: the records have waited for their letters through all the deaths before. */
+    /** After the other kills: the records have waited for their letters through all the deaths before. */
     @Test
     @Order(4)
     void whatWasGivenUpHasADeadLetterThoughEachNodeHasDiedBeforeItIsWritten() throws Exception {

@@ -14,7 +14,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -172,6 +176,38 @@ class GroupClientsTest {
 
         groups(kafka, "--delete", "--group", "by-tools");
         await("it is listed no more", () -> !groups(kafka, "--list").lines().contains("by-tools"));
+    }
+
+    @Test
+    @Tag("faults")
+    void toolsDescribeAGroupWithoutItsDeletedTopic() throws Exception {
+        String group = "outlives-topic";
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", SHARED.server()))) {
+            admin.createTopics(List.of(new NewTopic("stays", 1, (short) 1), new NewTopic("vanishes", 1, (short) 1)))
+                    .all()
+                    .get();
+            admin.alterConsumerGroupOffsets(
+                            group,
+                            Map.of(
+                                    new TopicPartition("stays", 0),
+                                    new OffsetAndMetadata(0),
+                                    new TopicPartition("vanishes", 0),
+                                    new OffsetAndMetadata(7)))
+                    .all()
+                    .get();
+            admin.deleteTopics(List.of("vanishes")).all().get();
+            assertThat(groups(new KafkaTools(SHARED.server()), "--describe", "--group", group)
+                            .text())
+                    .contains("stays")
+                    .doesNotContain("vanishes")
+                    .doesNotContain("Error");
+            admin.createTopics(List.of(new NewTopic("vanishes", 1, (short) 1)))
+                    .all()
+                    .get();
+            assertThat(SHARED.node().run("group", "describe", group).succeeded().out())
+                    .contains("stays")
+                    .doesNotContain("vanishes");
+        }
     }
 
     @Test

@@ -8,8 +8,19 @@ import java.util.List;
  * @param parts are written one after the other, because they are too much for one write; nothing is decided in between
  * @param afterwards answers those who have asked
  * @param stops whether the actor ends then
+ * @param confirms whether {@code afterwards} must wait until the journal has confirmed that the actor has no successor, even if
+ *     there is nothing to write
  */
-public record DecidedWrite<E>(List<List<E>> parts, Runnable afterwards, boolean stops) {
+public record DecidedWrite<E>(List<List<E>> parts, Runnable afterwards, boolean stops, boolean confirms) {
+
+    public DecidedWrite(List<List<E>> parts, Runnable afterwards, boolean stops) {
+        this(parts, afterwards, stops, false);
+    }
+
+    /** The same decision, with {@link #confirms} set if {@code needed}. */
+    public DecidedWrite<E> confirmedIf(boolean needed) {
+        return needed ? new DecidedWrite<>(parts, afterwards, stops, true) : this;
+    }
 
     public static <E> DecidedWrite<E> of(List<E> events, Runnable afterwards) {
         return new DecidedWrite<>(List.of(events), afterwards, false);

@@ -7,6 +7,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akkord.protocol.domain.LocalRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -97,7 +98,8 @@ public final class Gatherer<C> extends BehaviorInterceptor<Object, Object> {
 
     @Override
     public Behavior<Object> aroundReceive(
-            TypedActorContext<Object> actor, Object message, ReceiveTarget<Object> persisting) {
+            TypedActorContext<Object> actor, Object received, ReceiveTarget<Object> persisting) {
+        Object message = LocalRequest.unwrap(received);
         if (message == Inner.READY) return onReady(actor, persisting);
         if (message == Inner.AGAIN) return persisting.apply(actor, new Several(List.of()));
         if (message == Inner.STOP_AT_ONCE) return onStopAtOnce(actor);

@@ -20,6 +20,7 @@ import akkord.actors.gather.Gatherer.Kinds;
 import akkord.actors.gather.Gatherer.Several;
 import akkord.actors.retention.Retention;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * together, and answered once that is on record.
  *
  * <p>One whose write fails stops, and all that it had decided is forgotten with it. The journal refuses a writer that has been
- * succeeded, so that one on a node that was cut off answers nothing any more.
+ * succeeded, so that one on a node that was cut off acknowledges no change. A decision without events can ask for the same
+ * guarantee ({@link DecidedWrite#confirms}): it then waits for a {@link SuccessorCheck} as it would for a write.
  */
 public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
 
@@ -41,6 +43,11 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
 
     /** Decided, and more than the journal takes at a time: this is written before anything else is decided. */
     private @Nullable DecidedWrite<E> unwritten;
+
+    /** The check for which {@link #unwritten} waits; null if there is none. */
+    private @Nullable CompletableFuture<Boolean> check;
+
+    private boolean hasEvents;
 
     private Journaled(
             PersistenceId id,
@@ -85,7 +92,10 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
 
     @Override
     public EventHandler<S, E> eventHandler() {
-        return decider::apply;
+        return (state, event) -> {
+            hasEvents = true;
+            return decider.apply(state, event);
+        };
     }
 
     @Override
@@ -98,6 +108,7 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
 
             @Override
             public S fromJournal(Object from) {
+                hasEvents = true;
                 return decider.restore(from);
             }
         };
@@ -127,6 +138,12 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
 
     private Effect<E, S> write(DecidedWrite<E> writing) {
         List<E> events = writing.first();
+        if (events.isEmpty() && writing.confirms()) {
+            CompletableFuture<Boolean> finished = check;
+            if (finished == null) return beginCheck(writing);
+            check = null;
+            if (!passed(finished)) return Effect().stop();
+        }
         EffectBuilder<E, S> written =
                 events.isEmpty() ? Effect().none() : Effect().persist(events);
         if (!writing.isLastPart()) {
@@ -136,6 +153,24 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
         unwritten = null;
         written = written.thenRun(() -> finish(writing));
         return writing.stops() ? written.thenStop() : written;
+    }
+
+    private Effect<E, S> beginCheck(DecidedWrite<E> waiting) {
+        unwritten = waiting;
+        check = SuccessorCheck.isCurrent(
+                actor.getSystem(), persistenceId(), lastSequenceNumber(actor), !hasEvents || decider.hasEnded());
+        check.whenComplete((isCurrent, failure) -> front.again().run());
+        return Effect().none();
+    }
+
+    private boolean passed(CompletableFuture<Boolean> finished) {
+        String problem = finished.handle((isCurrent, failure) -> failure != null
+                        ? "the journal cannot confirm its state: " + failure.getMessage()
+                        : isCurrent ? "" : "a successor has written to the journal")
+                .join();
+        if (!problem.isEmpty())
+            actor.getLog().warn("{} stops: {}", persistenceId().id(), problem);
+        return problem.isEmpty();
     }
 
     private void finish(DecidedWrite<E> writing) {

@@ -10,12 +10,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** What each kind of command asks of the core. One table for all groups: there may be many. */
 final class GroupCommands {
 
     private static final Map<Class<?>, BiConsumer<GroupCommands, GroupCommand>> TABLE = new HashMap<>();
+
+    /** Reads, and changes that succeed without a write when the state seems to need none. */
+    private static final Set<Class<?>> NEED_CURRENT_STATE = Set.of(
+            GroupCommand.FetchOffsets.class,
+            GroupCommand.Describe.class,
+            GroupCommand.DescribeConsumers.class,
+            GroupCommand.DescribeSharers.class,
+            GroupCommand.DescribeShares.class,
+            GroupCommand.DescribeStreams.class,
+            GroupCommand.EndTransaction.class,
+            GroupCommand.DeleteOffsets.class,
+            GroupCommand.Delete.class,
+            GroupCommand.KeepShares.class,
+            GroupCommand.DropShares.class);
 
     static {
         row(GroupCommand.Join.class, GroupCommands::onJoin);
@@ -85,6 +100,14 @@ final class GroupCommands {
         TABLE.put(kind, (group, command) -> what.accept(group, kind.cast(command)));
     }
 
+    /**
+     * Whether the reply to {@code message} could do harm if it came from a coordinator that has a successor. Replies about
+     * membership cannot: the successor refuses the commits of a member that it does not know.
+     */
+    static boolean needsCurrentState(Object message) {
+        return NEED_CURRENT_STATE.contains(message.getClass());
+    }
+
     void take(GroupCommand command) {
         Objects.requireNonNull(TABLE.get(command.getClass()), "every kind of command has a row")
                 .accept(this, command);
@@ -133,8 +156,7 @@ final class GroupCommands {
     }
 
     private void onFetch(GroupCommand.FetchOffsets fetch) {
-        asked();
-        add(core.fetch(fetch.request(), unanswered.until(fetch, fetch.replyTo())));
+        add(core.fetch(fetch.request(), unanswered.until(fetch, fetch.replyTo()), asked()));
     }
 
     private void onDeleteOffsets(GroupCommand.DeleteOffsets delete) {

@@ -114,10 +114,11 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
             idleCheck |= each == Reminder.IDLE_CHECK;
             confirmed |= each instanceof Announced;
         }
-        if (commands.isStopping()) return last();
+        boolean needsCurrentState = messages.stream().anyMatch(GroupCommands::needsCurrentState);
+        if (commands.isStopping()) return last().confirmedIf(needsCurrentState);
         if (deadline) onDeadline();
         if (idleCheck || (confirmed && awakeForMillis() <= 0)) onIdleCheck();
-        return write();
+        return write(needsCurrentState);
     }
 
     /** The directory is told anew when to ask next. */
@@ -162,15 +163,16 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         return commands.lastAskedMillis() + patience.toMillis() - now();
     }
 
-    private DecidedWrite<GroupEvent> write() {
+    private DecidedWrite<GroupEvent> write(boolean confirms) {
         List<GroupEvent> events = pending.takeEvents();
         List<GroupEffect> afterwards = pending.takeAfterwards();
         long began = now();
         return DecidedWrite.of(events, () -> {
-            if (!events.isEmpty() && now() - began >= SLOW_WRITE_MILLIS) core.heldUp(now());
-            give(afterwards);
-            settle();
-        });
+                    if ((confirms || !events.isEmpty()) && now() - began >= SLOW_WRITE_MILLIS) core.heldUp(now());
+                    give(afterwards);
+                    settle();
+                })
+                .confirmedIf(confirms);
     }
 
     private void give(List<GroupEffect> effects) {

@@ -45,6 +45,7 @@ final class StopRefusals {
         else if (command instanceof GroupCommand.DeleteOffsets delete)
             delete.replyTo().tell(new GroupReply.OffsetsDeleted(STOPPED, List.of()));
         else if (command instanceof GroupCommand.Delete delete) delete.replyTo().tell(new GroupReply.Deleted(STOPPED));
+        else if (command instanceof GroupCommand.Locate locate) locate.replyTo().tell(GroupReply.Located.NOWHERE);
     }
 
     private static GroupReply.OffsetsCommitted refused(GroupRequest.CommitOffsets commit) {

@@ -3,6 +3,7 @@ package akkord.actors.share;
 import akkord.actors.share.core.ShareEffect;
 import akkord.actors.share.core.ShareEvent;
 import akkord.actors.share.core.ShareEvent.Changed;
+import akkord.protocol.share.ShareReply;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,5 +39,13 @@ final class PendingShareWrite {
         List<ShareEffect> taken = List.copyOf(afterwards);
         afterwards.clear();
         return taken;
+    }
+
+    /** Whether one of the waiting replies gives records to a member. */
+    boolean handsOutRecords() {
+        return afterwards.stream()
+                .anyMatch(effect -> effect instanceof ShareEffect.Answer<?> answer
+                        && answer.reply() instanceof ShareReply.Acquired acquired
+                        && !acquired.ranges().isEmpty());
     }
 }

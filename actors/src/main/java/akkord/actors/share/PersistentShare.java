@@ -18,8 +18,8 @@ import akkord.protocol.share.ShareKey;
 import java.util.List;
 
 /**
- * A share-partition in its journal: has the core decide, and does what follows once that is on record. What a keeper on a node
- * that was cut off lets members have, they cannot acknowledge.
+ * A share-partition in its journal: has the core decide, and does what follows once that is on record. A keeper has the journal confirm
+ * that it has no successor before it reports its position, and at least once a second while it hands out records.
  *
  * <p>One whose records nobody has, and that nobody asks, is put to sleep, with one snapshot in the journal and hardly an event.
  */
@@ -27,6 +27,9 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
 
     /** A write that takes so long has kept members from acknowledging. */
     private static final long SLOW_WRITE_MILLIS = 1_000;
+
+    /** How long a write or confirmation rules out a successor. Far less than the cluster takes to remove a node. */
+    private static final long TRUSTED_MILLIS = 1_000;
 
     private final Self self;
     private final ShareContext context;
@@ -43,6 +46,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
 
     private boolean recovering = true;
     private boolean lastWasParked;
+    private long trustedUntilMillis;
     /** Whether the journal has anything of it. */
     private boolean stored;
 
@@ -118,9 +122,15 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
             else if (each == Reminder.DEADLINE) onDeadline();
             idleCheck |= each == Reminder.IDLE_CHECK;
         }
-        if (commands.isStopping()) return last();
+        boolean confirms = messages.stream().anyMatch(PersistentShare::needsCurrentState)
+                || now() >= trustedUntilMillis && unwritten.handsOutRecords();
+        if (commands.isStopping()) return last().confirmedIf(confirms);
         if (idleCheck) onIdleCheck();
-        return write();
+        return write(confirms);
+    }
+
+    private static boolean needsCurrentState(Object message) {
+        return message instanceof ShareCommand.ReadState || message instanceof ShareCommand.Forget;
     }
 
     private void onDeadline() {
@@ -157,16 +167,20 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
         return DecidedWrite.last(unwritten.takeEvents(), () -> give(afterwards));
     }
 
-    private DecidedWrite<ShareEvent> write() {
+    private DecidedWrite<ShareEvent> write(boolean confirms) {
         List<ShareEvent> events = unwritten.takeEvents();
         List<ShareEffect> afterwards = unwritten.takeAfterwards();
         long began = now();
         return DecidedWrite.of(events, () -> {
-            long took = now() - began;
-            if (!events.isEmpty() && took >= SLOW_WRITE_MILLIS) core.heldUp(took);
-            give(afterwards);
-            wakeInTime();
-        });
+                    long took = now() - began;
+                    if (confirms || !events.isEmpty()) {
+                        trustedUntilMillis = began + TRUSTED_MILLIS;
+                        if (took >= SLOW_WRITE_MILLIS) core.heldUp(took);
+                    }
+                    give(afterwards);
+                    wakeInTime();
+                })
+                .confirmedIf(confirms);
     }
 
     private void give(List<ShareEffect> effects) {

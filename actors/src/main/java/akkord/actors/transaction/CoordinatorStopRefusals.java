@@ -24,5 +24,7 @@ final class CoordinatorStopRefusals {
             add.replyTo().tell(TransactionReply.Joined.refused(STOPPED));
         else if (command instanceof TransactionCommand.End end)
             end.replyTo().tell(TransactionReply.Ended.refused(STOPPED));
+        else if (command instanceof TransactionCommand.Locate locate)
+            locate.replyTo().tell(TransactionReply.Located.NOWHERE);
     }
 }

@@ -104,14 +104,18 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
     public DecidedWrite<TransactionEvent> decide(TransactionCore state, List<?> messages) {
         List<TransactionEffect> effects = new ArrayList<>();
         for (Object each : messages) effects.addAll(take(each));
-        if (commands.isStopping()) return last(effects);
+        // The core confirms its other replies with an event. It writes none for a description, or for an unknown id.
+        boolean confirms =
+                !core.isTrusted(now()) && effects.stream().anyMatch(TransactionEffect.Answer.class::isInstance);
+        if (commands.isStopping()) return last(effects).confirmedIf(confirms);
         if (isQuiet()) effects.addAll(core.rest(now()));
         List<TransactionEvent> events = events(effects);
         long began = now();
         return DecidedWrite.of(events, () -> {
-            if (!events.isEmpty()) core.written(began);
-            give(effects);
-        });
+                    if (confirms || !events.isEmpty()) core.written(began);
+                    give(effects);
+                })
+                .confirmedIf(confirms);
     }
 
     private List<TransactionEffect> take(Object message) {

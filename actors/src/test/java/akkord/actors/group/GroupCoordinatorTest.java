@@ -19,6 +19,7 @@ import akkord.actors.group.core.MemberPace;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.LocalRequest;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
@@ -36,6 +37,7 @@ import akkord.protocol.group.GroupRequest.OffsetToCommit;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.transaction.TransactionAccess;
+import akkord.protocol.transaction.TransactionMarker;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -150,6 +152,48 @@ class GroupCoordinatorTest {
         kit.createTestProbe().expectTerminated(group, PATIENCE);
         group = started();
         assertThat(offset()).isEqualTo(5);
+    }
+
+    @Test
+    void aCoordinatorWithASuccessorStopsInsteadOfReturningStaleOffsets() {
+        commit("", -1, 10);
+        ActorRef<GroupCommand> former = group;
+        group = started();
+        commit("", -1, 20);
+        TestProbe<GroupReply.OffsetsFetched> stale = kit.createTestProbe();
+        former.tell(new GroupCommand.FetchOffsets(GroupRequest.FetchOffsets.byAnybody(null), stale.getRef()));
+        stale.expectTerminated(former, PATIENCE);
+        stale.expectNoMessage(Duration.ZERO);
+        assertThat(offset()).isEqualTo(20);
+        assertThat(journal.persistedInStorage("group|g"))
+                .as("reads store nothing")
+                .hasSize(2);
+    }
+
+    @Test
+    void aCoordinatorThatCannotReachTheJournalAcknowledgesNoMarker() {
+        commit("", -1, 10);
+        journal.failNextNOps(1);
+        TestProbe<GroupReply.TransactionEnded> ended = kit.createTestProbe();
+        group.tell(new GroupCommand.EndTransaction(new TransactionMarker(9, (short) 0, 0, true), ended.getRef()));
+        assertThat(ended.receiveMessage(PATIENCE).why().code()).isEqualTo(ErrorCode.NOT_COORDINATOR);
+    }
+
+    @Test
+    void aLocalRequestRunsNeitherOnAnotherNodeNorAfterItsClientGotAnError() {
+        TestProbe<Object> replies = kit.createTestProbe();
+        ActorRef<Object> replyTo = replies.getRef();
+        GroupCommand late = commitCommand("", -1, 10, replyTo.narrow());
+        GroupCommand wanted = commitCommand("", -1, 20, replyTo.narrow());
+        group.tell(new GroupCommand.Locate(new LocalRequest(wanted, () -> true), replyTo.narrow()));
+        replies.expectMessageClass(GroupReply.OffsetsCommitted.class, PATIENCE);
+
+        group.tell(
+                (GroupCommand) crossed(new GroupCommand.Locate(new LocalRequest(late, () -> true), replyTo.narrow())));
+        replies.expectMessage(PATIENCE, new GroupReply.Located(7));
+        group.tell(new GroupCommand.Locate(new LocalRequest(late, () -> false), replyTo.narrow()));
+        replies.expectMessage(PATIENCE, new GroupReply.Located(7));
+        assertThat(offset()).isEqualTo(20);
     }
 
     @Test

@@ -140,7 +140,7 @@ class GroupSleepTest {
         ActorRef<GroupCommand> group = kit.spawn(
                 GroupCoordinator.create(context, name, self -> slept.getRef().tell(name + " sleeps")));
         TestProbe<GroupReply.Located> answer = kit.createTestProbe();
-        group.tell(new GroupCommand.Locate(answer.getRef()));
+        group.tell(GroupCommand.Locate.of(answer.getRef()));
         answer.receiveMessage(PATIENCE);
         return group;
     }

@@ -99,7 +99,7 @@ class SlowWriteTest {
         GroupListing listing = new GroupListing("g", "consumer", GroupPhase.PREPARING_REBALANCE, GroupType.CLASSIC);
         for (int i = 0; i < MANY; i++) group.unsafeUpcast().tell(new Announced(listing));
         TestProbe<GroupReply.Located> located = kit.createTestProbe();
-        group.tell(new GroupCommand.Locate(located.getRef()));
+        group.tell(GroupCommand.Locate.of(located.getRef()));
         journal.mayWrite.release();
         assertThat(joined.receiveMessage(PATIENCE).why()).isNull();
         assertThat(located.receiveMessage(PATIENCE).node()).isEqualTo(7);

@@ -73,6 +73,7 @@ class ShareKeeperTest {
     private volatile boolean topicIsThere = true;
     private final TestProbe<String> slept = kit.createTestProbe();
     private volatile int lockMillis = 60_000;
+    private volatile long pausedMillis;
     private ActorRef<ShareCommand> keeper = started();
 
     private ActorRef<ShareCommand> started() {
@@ -80,7 +81,7 @@ class ShareKeeperTest {
                 settings,
                 key -> new ShareLimits(
                         2_000, 2, lockMillis, true, 100, settings.letters().limits(true)),
-                System::currentTimeMillis,
+                () -> System.currentTimeMillis() + pausedMillis,
                 this::copy);
         return kit.spawn(ShareKeeper.create(context, KEY, self -> slept.getRef().tell("sleep")));
     }
@@ -108,6 +109,20 @@ class ShareKeeperTest {
                         new AcquiredRange(7, 7, (short) 1),
                         new AcquiredRange(8, 8, (short) 2),
                         new AcquiredRange(9, 11, (short) 1));
+    }
+
+    @Test
+    void aKeeperWithASuccessorHandsOutNoAcknowledgedRecords() {
+        acquire("a", 1);
+        ActorRef<ShareCommand> former = keeper;
+        keeper = started();
+        acquire("b", 10);
+        assertThat(acknowledge("b", 0, 9, AckBatch.ACCEPT)).isNull();
+        pausedMillis = 10_000;
+        keeper = former;
+        Acquired stale = acquire("c", 5);
+        assertThat(stale.ranges()).isEmpty();
+        assertThat(stale.why().code()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
 
     @Test

@@ -17,6 +17,7 @@ import akkord.actors.transaction.core.TransactionState;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.event.ClusterEvent;
@@ -71,6 +72,7 @@ class TransactionCoordinatorTest {
     private final AtomicLong producerIds = new AtomicLong(7);
     private final ActorRef<TransactionDirectoryCommand> directory = kit.spawn(
             TransactionDirectory.create("0", settings, id -> told.getRef().tell("wake " + id)));
+    private volatile long pausedMillis;
     private ActorRef<TransactionCommand> coordinator = started(settings);
 
     private record Sent(
@@ -97,7 +99,7 @@ class TransactionCoordinatorTest {
                         return akka.stream.javadsl.Source.empty();
                     }
                 },
-                System::currentTimeMillis,
+                () -> System.currentTimeMillis() + pausedMillis,
                 () -> CompletableFuture.completedFuture(producerIds.getAndIncrement()),
                 (marker, partitions, groups, replyTo) -> markers.getRef().tell(new Sent(marker, partitions, replyTo)),
                 (id, command) -> directory.tell(command),
@@ -156,6 +158,30 @@ class TransactionCoordinatorTest {
         assertThat(again.partitions()).containsExactly(PARTITION);
         again.answer();
         assertThat(join(1)).isEqualTo(new Joined(null, 1));
+    }
+
+    @Test
+    void aCoordinatorThatKnowsNoProducerDoesNotRefuseTheProducerOfItsSuccessor() {
+        assertThat(phase()).isEqualTo(TransactionPhase.DEAD);
+        ActorRef<TransactionCommand> former = coordinator;
+        coordinator = started(settings);
+        init();
+        coordinator = former;
+        pausedMillis = 10_000;
+        assertThat(join(0).why().code()).isEqualTo(ErrorCode.NOT_COORDINATOR);
+    }
+
+    @Test
+    void aCoordinatorWithASuccessorDescribesNothing() {
+        init();
+        ActorRef<TransactionCommand> former = coordinator;
+        coordinator = started(settings);
+        join(0);
+        pausedMillis = 10_000;
+        TestProbe<Described> stale = kit.createTestProbe();
+        former.tell(new TransactionCommand.Describe(stale.getRef()));
+        stale.expectTerminated(former, PATIENCE);
+        stale.expectNoMessage(Duration.ZERO);
     }
 
     @Test
@@ -242,8 +268,9 @@ class TransactionCoordinatorTest {
         ProducerIdentity producer = new ProducerIdentity(7, (short) 3);
         TransactionMarker marker = new TransactionMarker(7, (short) 3, 12, true);
         for (Object each : List.of(
-                new TransactionEvent.ProducerGiven(producer, null, 60_000, 5),
-                new TransactionEvent.ProducerGiven(producer, new ProducerIdentity(6, (short) 1), 60_000, 5),
+                new TransactionEvent.ProducerGiven(producer, null, 60_000, 5, null),
+                new TransactionEvent.ProducerGiven(
+                        producer, new ProducerIdentity(6, (short) 1), 60_000, 5, new RequestNumber(1, 2)),
                 new TransactionEvent.Joined(12, List.of(PARTITION), List.of("g"), 6),
                 new TransactionEvent.Decided(true, (short) 4, producer, 7),
                 new TransactionEvent.Completed(8),
@@ -258,7 +285,8 @@ class TransactionCoordinatorTest {
                         Set.of(PARTITION),
                         Set.of("g"),
                         new TransactionState.Outcome(producer, (short) 4, true),
-                        7),
+                        7,
+                        new RequestNumber(1, 2)),
                 new TransactionDirectoryCommand.Start(),
                 new TransactionDirectory.EntriesChanged(List.of(DirectoryEntry.inUse("t"))),
                 new TransactionDirectory.Entries(Map.of("t", DirectoryEntry.gone("t"))),

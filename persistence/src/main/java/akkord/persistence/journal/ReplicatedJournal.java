@@ -380,6 +380,11 @@ public final class ReplicatedJournal implements Extension {
         return state().eventsOutweighSnapshot(persistenceId, bytesMin);
     }
 
+    /** See {@link JournalState#hasNoHistory}; false while nothing runs here. */
+    public boolean hasNoHistory(String persistenceId, long highestSequenceNr) {
+        return state().hasNoHistory(persistenceId, highestSequenceNr);
+    }
+
     /** The persistence ids of which there is something, as far as this node knows; none while nothing runs here. */
     public Set<String> keptIds() {
         return state().kept();

@@ -1,9 +1,12 @@
 package akkord.protocol.group;
 
 import akka.actor.typed.ActorRef;
+import akkord.protocol.domain.LocalRequest;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.transaction.TransactionMarker;
 import akkord.protocol.transaction.TransactionalProducer;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -94,8 +97,18 @@ public sealed interface GroupCommand extends GroupMessage {
      */
     record ConnectionClosed(List<String> memberIds) implements GroupCommand {}
 
-    /** Asks where it runs. */
-    record Locate(ActorRef<GroupReply.Located> replyTo) implements GroupCommand {}
+    /**
+     * Asks on which node the coordinator runs.
+     *
+     * @param local runs instead, if this message has not left its node
+     */
+    record Locate(@JsonIgnore @Nullable LocalRequest local, ActorRef<GroupReply.Located> replyTo)
+            implements GroupCommand, LocalRequest.Carrier {
+        @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
+        public static Locate of(ActorRef<GroupReply.Located> replyTo) {
+            return new Locate(null, replyTo);
+        }
+    }
 
     /** Look after what is kept: offsets may have come of age. @param atMillis when that was found */
     record Sweep(long atMillis) implements GroupCommand {}

@@ -172,5 +172,8 @@ public sealed interface GroupReply extends GroupMessage {
     record Deleted(@Nullable Refusal why) implements GroupReply {}
 
     /** Where the coordinator runs. */
-    record Located(int node) implements GroupReply {}
+    record Located(int node) implements GroupReply {
+        /** The reply of a coordinator that is stopping. */
+        public static final Located NOWHERE = new Located(-1);
+    }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.group;
 
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.security.AclSubject;
@@ -182,14 +183,31 @@ public sealed interface GroupRequest {
     /**
      * @param generation below zero: from outside of the group
      * @param dialect null: said by an older Akkord, which did not tell
+     * @param number null: the commit is not ordered by a number
      */
     record CommitOffsets(
             String memberId,
             @Nullable String instanceId,
             int generation,
             List<OffsetToCommit> offsets,
-            @Nullable Dialect dialect)
+            @Nullable Dialect dialect,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            RequestNumber number)
             implements GroupRequest {
+
+        public CommitOffsets(
+                String memberId,
+                @Nullable String instanceId,
+                int generation,
+                List<OffsetToCommit> offsets,
+                @Nullable Dialect dialect) {
+            this(memberId, instanceId, generation, offsets, dialect, null);
+        }
+
+        public CommitOffsets numbered(RequestNumber by) {
+            return new CommitOffsets(memberId, instanceId, generation, offsets, dialect, by);
+        }
 
         /** By somebody who knows of epochs. */
         public CommitOffsets(

@@ -55,4 +55,13 @@ public interface TransactionAccess {
 
     /** Of these, those that this node coordinates: the lists of all nodes together have each once. */
     CompletionStage<List<TransactionListing>> listHere();
+
+    /**
+     * A view that reaches only coordinators on this node, and fails with NOT_COORDINATOR for the others. It is for requests that
+     * carry no number by which a coordinator could recognise a late one (decision 10). The default suits an implementation
+     * whose coordinators all run in this process.
+     */
+    default TransactionAccess onThisNode() {
+        return this;
+    }
 }

@@ -1,6 +1,10 @@
 package akkord.protocol.transaction;
 
 import akka.actor.typed.ActorRef;
+import akkord.protocol.domain.LocalRequest;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import org.jspecify.annotations.Nullable;
 
 /** What the coordinator of a transactional id understands. */
 public sealed interface TransactionCommand extends TransactionMessage {
@@ -19,8 +23,18 @@ public sealed interface TransactionCommand extends TransactionMessage {
 
     record Describe(ActorRef<TransactionReply.Described> replyTo) implements TransactionCommand {}
 
-    /** Asks where it runs. */
-    record Locate(ActorRef<TransactionReply.Located> replyTo) implements TransactionCommand {}
+    /**
+     * Asks on which node the coordinator runs.
+     *
+     * @param local runs instead, if this message has not left its node
+     */
+    record Locate(@JsonIgnore @Nullable LocalRequest local, ActorRef<TransactionReply.Located> replyTo)
+            implements TransactionCommand, LocalRequest.Carrier {
+        @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
+        public static Locate of(ActorRef<TransactionReply.Located> replyTo) {
+            return new Locate(null, replyTo);
+        }
+    }
 
     /** Look after what is open: whoever coordinated it before may have died with it. @param atMillis when that was found */
     record Wake(long atMillis) implements TransactionCommand {}

@@ -47,5 +47,8 @@ public sealed interface TransactionReply extends TransactionMessage {
             implements TransactionReply {}
 
     /** Where the coordinator runs. */
-    record Located(int node) implements TransactionReply {}
+    record Located(int node) implements TransactionReply {
+        /** The reply of a coordinator that is stopping. */
+        public static final Located NOWHERE = new Located(-1);
+    }
 }

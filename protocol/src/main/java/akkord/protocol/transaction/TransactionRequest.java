@@ -1,7 +1,10 @@
 package akkord.protocol.transaction;
 
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicIdPartition;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What is asked of the coordinator of a transactional id. */
 public sealed interface TransactionRequest {
@@ -11,10 +14,21 @@ public sealed interface TransactionRequest {
      *
      * @param timeoutMillis after which a transaction is aborted
      * @param producerId that the producer has, and would like to go on with in a new epoch; {@link #UNKNOWN}: none
+     * @param number null: the request is not ordered by a number
      */
-    record InitProducer(int timeoutMillis, long producerId, short epoch) implements TransactionRequest {
+    record InitProducer(
+            int timeoutMillis,
+            long producerId,
+            short epoch,
 
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            RequestNumber number)
+            implements TransactionRequest {
         public static final long UNKNOWN = -1;
+
+        public InitProducer(int timeoutMillis, long producerId, short epoch) {
+            this(timeoutMillis, producerId, epoch, null);
+        }
     }
 
     /**

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Writes records that become readable together or not at all, and each once, whichever node goes away. A transaction is always
@@ -30,6 +31,8 @@ public final class TransactionalProducer implements AutoCloseable {
             throws InterruptedException {
         BeginTransactionRequest begin = BeginTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
+                // so that an attempt which a slow node delivers late does not fence this producer
+                .setSender(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
                 .setTimeoutMs(Math.toIntExact(timeout.toMillis()))
                 .build();
         writer.continueIn(cluster.call(Methods.BEGIN_TRANSACTION, begin).getTransaction());

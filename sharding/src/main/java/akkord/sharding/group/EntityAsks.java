@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.RecipientRef;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.LocalRequest;
 import akkord.protocol.domain.RefusedException;
 import akkord.sharding.ask.Asks;
 import java.time.Duration;
@@ -13,6 +14,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -49,6 +52,10 @@ public final class EntityAsks {
 
         RefusedException unanswered(Duration atMost) {
             return new RefusedException(code, whom + " did not answer within " + atMost.toMillis() + " ms");
+        }
+
+        RefusedException elsewhere() {
+            return new RefusedException(code, whom + " does not run on this node: look it up again");
         }
 
         RefusedException nodeLost() {
@@ -90,6 +97,32 @@ public final class EntityAsks {
         if (stopping) answer.completeExceptionally(words.stops());
         answer.whenComplete((reply, failure) -> asked.remove(answer));
         return answer;
+    }
+
+    /**
+     * As {@link #ask}, but the command runs only if the entity is on this node, and only until the result completes.
+     *
+     * @param carrier wraps the request in the entity's {@link LocalRequest.Carrier}
+     * @param located the type of the reply to a carrier that arrived without its request
+     */
+    @SuppressWarnings("unchecked") // any other reply is the command's
+    public <C, R, L> CompletionStage<R> askOnThisNode(
+            Supplier<RecipientRef<C>> to,
+            Duration atMost,
+            Function<ActorRef<R>, ? extends C> command,
+            BiFunction<LocalRequest, ActorRef<L>, C> carrier,
+            Class<L> located) {
+        AtomicBoolean awaited = new AtomicBoolean(true);
+        return this.<C, Object>ask(
+                        to,
+                        atMost,
+                        replyTo -> carrier.apply(
+                                new LocalRequest(command.apply(replyTo.narrow()), awaited::get), replyTo.narrow()))
+                .whenComplete((reply, failure) -> awaited.set(false))
+                .thenApply(reply -> {
+                    if (located.isInstance(reply)) throw words.elsewhere();
+                    return (R) reply;
+                });
     }
 
     /** What is not answered is lost where nobody can be asked. */

@@ -6,10 +6,12 @@ import akka.actor.typed.RecipientRef;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.ListParts;
+import akkord.protocol.domain.LocalRequest;
 import akkord.protocol.group.DirectoryCommand;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupListing;
+import akkord.protocol.group.GroupReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,7 @@ public final class GroupLink implements GroupAccess {
     private final ActorSystem<?> system;
     private final Duration answerWithin;
     private final EntityAsks asks;
+    private final GroupAccess onThisNode = new OnThisNode();
 
     /**
      * @param answerWithin how long an answer may take that need not wait for anybody
@@ -115,5 +118,39 @@ public final class GroupLink implements GroupAccess {
     /** A node is gone, and who knows what was asked of it: whoever waits had better ask again. */
     public void nodeLost() {
         asks.nodeLost();
+    }
+
+    @Override
+    public GroupAccess onThisNode() {
+        return onThisNode;
+    }
+
+    private final class OnThisNode implements GroupAccess {
+        @Override
+        public <R> CompletionStage<R> ask(String group, Function<ActorRef<R>, GroupCommand> command) {
+            return ask(group, answerWithin, command);
+        }
+
+        @Override
+        public <R> CompletionStage<R> ask(String group, Duration atMost, Function<ActorRef<R>, GroupCommand> command) {
+            return asks.askOnThisNode(
+                    () -> coordinator(group), atMost, command, GroupCommand.Locate::new, GroupReply.Located.class);
+        }
+
+        @Override
+        public void tell(String group, GroupCommand command) {
+            GroupLink.this.tell(
+                    group, new GroupCommand.Locate(new LocalRequest(command, () -> true), system.ignoreRef()));
+        }
+
+        @Override
+        public CompletionStage<List<GroupListing>> list() {
+            return GroupLink.this.list();
+        }
+
+        @Override
+        public CompletionStage<List<GroupListing>> listHere() {
+            return GroupLink.this.listHere();
+        }
     }
 }

@@ -32,7 +32,7 @@ public final class GroupSharding {
     /** Kept for good: it decides which directory lists a group. */
     static final int DIRECTORY_COUNT = 8;
 
-    private static final String ROLE = "controller";
+    static final String ROLE = "controller";
 
     /** Of actors that write often and never block. */
     public static final DispatcherSelector JOURNAL_DISPATCHER =

@@ -28,6 +28,7 @@ import akkord.sharding.group.FirstUse;
 import akkord.sharding.group.GroupLink;
 import akkord.sharding.group.GroupSharding;
 import akkord.sharding.group.GroupWatch;
+import akkord.sharding.group.RegionStart;
 import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.share.DeadLetterSweep;
 import akkord.sharding.share.LeftoverSweep;
@@ -35,6 +36,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,15 +116,12 @@ final class GroupPlane {
     }
 
     /** Other nodes need this one's regions, too: who is the oldest of the cluster says where coordinators run. */
-    void startSoon() {
-        system.scheduler()
-                .scheduleOnce(
-                        config.getDuration("start-after"),
-                        () -> regions.begin().exceptionally(failure -> {
-                            LOG.warn("groups cannot be coordinated here: {}", failure.toString());
-                            return null;
-                        }),
-                        system.executionContext());
+    void startSoon(BooleanSupplier portsOpen) {
+        RegionStart.schedule(system, config.getDuration("start-after"), portsOpen, () -> regions.begin()
+                .exceptionally(failure -> {
+                    LOG.warn("groups cannot be coordinated here: {}", failure.toString());
+                    return null;
+                }));
     }
 
     private void startRegions() {

@@ -50,6 +50,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -256,9 +257,10 @@ final class NodeStart {
         steps.await(
                 "making the first user",
                 firstUser.create(control.link(), cache, settings.bounds().startStepTimeout()));
-        groups.startSoon();
+        AtomicBoolean portsOpen = new AtomicBoolean();
+        groups.startSoon(portsOpen::get);
         features.registered(data, image);
-        features.once(Feature.TRANSACTIONS, transactions::startSoon);
+        features.once(Feature.TRANSACTIONS, () -> transactions.startSoon(portsOpen::get));
         int opened = steps.awaitOpen(partitions.open(image));
         if (logs.join().isRecovered()) ofThisProcess.logsAreWhole();
         BESIDE.execute(() -> tidy(logs.join(), image, control.link(), ofThisProcess));
@@ -270,6 +272,7 @@ final class NodeStart {
                 partitions,
                 steps.await("making the gRPC port", grpc),
                 steps.await("making the Kafka port", kafka));
+        portsOpen.set(true);
         Reporter ofJournal =
                 new JournalMetrics(control.quorum()::latest, data.path().resolve(StartPlan.JOURNAL_FOLDER));
         List<Reporter> reporters = List.of(kafkaDoor.newMetrics(), events.metrics(), ofJournal);

@@ -19,6 +19,7 @@ import akkord.protocol.time.SteadyTime;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.group.FirstUse;
 import akkord.sharding.group.GroupWatch;
+import akkord.sharding.group.RegionStart;
 import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.transaction.MarkerSender;
 import akkord.sharding.transaction.MarkerWriter;
@@ -27,6 +28,7 @@ import akkord.sharding.transaction.TransactionSharding;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,15 +85,12 @@ final class TransactionPlane {
     }
 
     /** Other nodes need this one's regions, too: who is the oldest of the cluster says where coordinators run. */
-    void startSoon() {
-        system.scheduler()
-                .scheduleOnce(
-                        config.getDuration("start-after"),
-                        () -> regions.begin().exceptionally(failure -> {
-                            LOG.warn("transactions cannot be coordinated here: {}", failure.toString());
-                            return null;
-                        }),
-                        system.executionContext());
+    void startSoon(BooleanSupplier portsOpen) {
+        RegionStart.schedule(system, config.getDuration("start-after"), portsOpen, () -> regions.begin()
+                .exceptionally(failure -> {
+                    LOG.warn("transactions cannot be coordinated here: {}", failure.toString());
+                    return null;
+                }));
     }
 
     private void startRegions() {

@@ -18,6 +18,7 @@ import akkord.protocol.transaction.TransactionDirectoryCommand;
 import akkord.protocol.transaction.TransactionListing;
 import akkord.protocol.transaction.TransactionPhase;
 import akkord.protocol.transaction.TransactionReply.Described;
+import akkord.protocol.transaction.TransactionReply.Located;
 import akkord.sharding.group.EntityAsks;
 import akkord.sharding.group.FirstUse;
 import akkord.sharding.group.ListedShards;
@@ -44,6 +45,7 @@ public final class TransactionLink implements TransactionAccess {
     private final MetadataCache metadata;
     private final Duration answerWithin;
     private final EntityAsks asks;
+    private final TransactionAccess onThisNode = new OnThisNode();
 
     /**
      * @param metadata says whether the feature level allows transactions
@@ -65,6 +67,14 @@ public final class TransactionLink implements TransactionAccess {
     @Override
     public <R> CompletionStage<R> ask(
             String transactionalId, Duration atMost, Function<ActorRef<R>, TransactionCommand> command) {
+        return send(transactionalId, command, () -> asks.ask(() -> coordinator(transactionalId), atMost, command));
+    }
+
+    /** Checks the id and the feature level, and delays the end of a transaction while a backup holds it. */
+    private <R> CompletionStage<R> send(
+            String transactionalId,
+            Function<ActorRef<R>, TransactionCommand> command,
+            Supplier<CompletionStage<R>> request) {
         if (transactionalId.length() > ID_CHARS_MAX)
             return CompletableFuture.failedFuture(new RefusedException(
                     ErrorCode.INVALID_REQUEST,
@@ -73,7 +83,6 @@ public final class TransactionLink implements TransactionAccess {
         Optional<Refusal> tooEarly =
                 Feature.TRANSACTIONS.refusalAt(metadata.image().featureLevel());
         if (tooEarly.isPresent()) return CompletableFuture.failedFuture(new RefusedException(tooEarly.get()));
-        Supplier<CompletionStage<R>> request = () -> asks.ask(() -> coordinator(transactionalId), atMost, command);
         boolean ends = command.apply(system.ignoreRef()) instanceof TransactionCommand.End;
         return ends ? BackupHolds.of(system).endTransaction(request) : request.get();
     }
@@ -179,5 +188,41 @@ public final class TransactionLink implements TransactionAccess {
     /** A node is gone, and who knows what was asked of it: whoever waits had better ask again. */
     public void nodeLost() {
         asks.nodeLost();
+    }
+
+    @Override
+    public TransactionAccess onThisNode() {
+        return onThisNode;
+    }
+
+    private final class OnThisNode implements TransactionAccess {
+        @Override
+        public <R> CompletionStage<R> ask(String transactionalId, Function<ActorRef<R>, TransactionCommand> command) {
+            return ask(transactionalId, answerWithin, command);
+        }
+
+        @Override
+        public <R> CompletionStage<R> ask(
+                String transactionalId, Duration atMost, Function<ActorRef<R>, TransactionCommand> command) {
+            return send(
+                    transactionalId,
+                    command,
+                    () -> asks.askOnThisNode(
+                            () -> coordinator(transactionalId),
+                            atMost,
+                            command,
+                            TransactionCommand.Locate::new,
+                            Located.class));
+        }
+
+        @Override
+        public CompletionStage<List<TransactionListing>> list() {
+            return TransactionLink.this.list();
+        }
+
+        @Override
+        public CompletionStage<List<TransactionListing>> listHere() {
+            return TransactionLink.this.listHere();
+        }
     }
 }

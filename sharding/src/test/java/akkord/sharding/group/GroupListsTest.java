@@ -117,7 +117,7 @@ class GroupListsTest {
         for (String group : GROUPS)
             coordinated
                     .get(links.get(0)
-                            .<Located>ask(group, Locate::new)
+                            .<Located>ask(group, Locate::of)
                             .toCompletableFuture()
                             .join()
                             .node())

@@ -3,12 +3,15 @@ package akkord.actors.group.core;
 import akkord.actors.group.core.consumer.MemberRefusals;
 import akkord.actors.group.core.streams.StreamsCoordination;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupRequest.CommitOffsets;
 import akkord.protocol.group.GroupRequest.Dialect;
 import akkord.protocol.group.GroupRequest.OffsetToCommit;
 import akkord.protocol.group.GroupType;
+import akkord.protocol.metadata.MetadataImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -24,18 +27,21 @@ final class CommitRules {
     private final Membership membership;
     private final Supplier<ConsumerMembers> consumers;
     private final Supplier<StreamsCoordination> streams;
+    private final Supplier<MetadataImage> metadata;
 
     CommitRules(
             GroupState state,
             GroupLimits limits,
             Membership membership,
             Supplier<ConsumerMembers> consumers,
-            Supplier<StreamsCoordination> streams) {
+            Supplier<StreamsCoordination> streams,
+            Supplier<MetadataImage> metadata) {
         this.state = state;
         this.limits = limits;
         this.membership = membership;
         this.consumers = consumers;
         this.streams = streams;
+        this.metadata = metadata;
     }
 
     /**
@@ -69,15 +75,23 @@ final class CommitRules {
         return each(commit, unsaid ? this::noteProblem : whoseInTransaction(commit, now), now);
     }
 
-    private static Checked each(CommitOffsets commit, Check check, long now) {
+    private Checked each(CommitOffsets commit, Check check, long now) {
+        MetadataImage image = metadata.get();
         List<CommittedOffset> kept = new ArrayList<>();
         List<@Nullable Refusal> refusals = new ArrayList<>();
         for (OffsetToCommit offset : commit.offsets()) {
             Refusal refused = check.problem(offset);
+            if (refused == null && isOvertaken(commit.number(), offset.partition()))
+                refused = GroupRefusals.overtaken();
             refusals.add(refused);
-            if (refused == null) kept.add(committed(offset, now));
+            if (refused == null) kept.add(committed(offset, commit.number(), image, now));
         }
         return new Checked(kept, refusals);
+    }
+
+    /** Whether a later request of the same sender has set the partition's offset, committed or pending. */
+    private boolean isOvertaken(@Nullable RequestNumber number, TopicPartition partition) {
+        return number != null && state.offsetsOf(partition).anyMatch(stored -> number.precedes(stored.number()));
     }
 
     private Check whose(CommitOffsets commit, long now) {
@@ -132,7 +146,14 @@ final class CommitRules {
         return length > limits.noteLengthMax() ? GroupRefusals.longNote(length, limits.noteLengthMax()) : null;
     }
 
-    private static CommittedOffset committed(OffsetToCommit offset, long now) {
+    private long topicSeenVersion(OffsetToCommit offset, MetadataImage image) {
+        if (image.topicNames().containsKey(offset.topicId())) return image.version();
+        CommittedOffset former = state.offsets().get(offset.partition());
+        return former != null && former.topicId().equals(offset.topicId()) ? former.topicSeenVersion() : 0;
+    }
+
+    private CommittedOffset committed(
+            OffsetToCommit offset, @Nullable RequestNumber number, MetadataImage image, long now) {
         return new CommittedOffset(
                 offset.partition(),
                 offset.topicId(),
@@ -140,6 +161,8 @@ final class CommitRules {
                 offset.leaderEpoch(),
                 offset.metadata(),
                 now,
-                offset.retentionMillis() < 0 ? NOT_SAID : now + offset.retentionMillis());
+                offset.retentionMillis() < 0 ? NOT_SAID : now + offset.retentionMillis(),
+                topicSeenVersion(offset, image),
+                number);
     }
 }

@@ -82,7 +82,8 @@ public final class GroupCore {
                 () -> limits.streams().with(configs.of(group)),
                 metadata);
         closedConnections = new ClosedConnections(state, limits.closing(), rebalance);
-        CommitRules commitRules = new CommitRules(state, limits, membership, () -> consumers().members, this::streams);
+        CommitRules commitRules =
+                new CommitRules(state, limits, membership, () -> consumers().members, this::streams, metadata);
         offsets = new Offsets(state, limits, out, commitRules, () -> consumers().members, this::streams, view);
         transactionalCommits = new TransactionalCommits(state, out, commitRules);
     }
@@ -261,8 +262,9 @@ public final class GroupCore {
         return out.drain();
     }
 
-    public List<GroupEffect> fetch(GroupRequest.FetchOffsets fetch, Consumer<GroupReply.OffsetsFetched> to) {
-        offsets.fetch(fetch, to);
+    public List<GroupEffect> fetch(
+            GroupRequest.FetchOffsets fetch, Consumer<GroupReply.OffsetsFetched> to, long nowMillis) {
+        offsets.fetch(fetch, to, metadata.get(), nowMillis);
         return out.drain();
     }
 
@@ -319,6 +321,7 @@ public final class GroupCore {
 
     /** Forgets offsets that have come of age, and what is kept of topics that are no more. */
     public List<GroupEffect> sweep(long nowMillis) {
+        offsets.removeOfDeletedTopics(metadata.get(), nowMillis);
         offsets.sweep(nowMillis);
         if (state.type() == GroupType.SHARE) shares().heartbeats.sweep(nowMillis);
         return out.drain();

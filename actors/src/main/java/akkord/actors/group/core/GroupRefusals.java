@@ -176,4 +176,10 @@ final class GroupRefusals {
                 "the note of " + length + " characters is longer than the " + lengthMax
                         + " that offset.metadata.max.bytes allows");
     }
+
+    static Refusal overtaken() {
+        return new Refusal(
+                ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                "a later request of the same sender has set this offset already: this one arrived too late");
+    }
 }

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A group as it is. What survives is changed by events only; members and phase also by what does not. */
@@ -322,6 +323,11 @@ final class GroupState {
 
     Map<TopicPartition, CommittedOffset> offsets() {
         return offsets;
+    }
+
+    /** The committed offset of a partition, and its offsets in open transactions. */
+    Stream<CommittedOffset> offsetsOf(TopicPartition partition) {
+        return Stream.concat(Stream.ofNullable(offsets.get(partition)), pending.of(partition).stream());
     }
 
     /** What waits for the ends of transactions. */

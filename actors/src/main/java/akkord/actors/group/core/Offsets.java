@@ -13,6 +13,7 @@ import akkord.protocol.group.GroupReply;
 import akkord.protocol.group.GroupReply.KnownOffset;
 import akkord.protocol.group.GroupRequest;
 import akkord.protocol.group.GroupType;
+import akkord.protocol.metadata.MetadataImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -62,7 +63,8 @@ final class Offsets {
         out.answer(to, new GroupReply.OffsetsCommitted(checked.refusals()));
     }
 
-    void fetch(GroupRequest.FetchOffsets fetch, Consumer<GroupReply.OffsetsFetched> to) {
+    /** Leaves out the offsets of deleted topics. */
+    void fetch(GroupRequest.FetchOffsets fetch, Consumer<GroupReply.OffsetsFetched> to, MetadataImage image, long now) {
         Refusal why = problem(fetch);
         if (why != null) {
             out.answer(to, new GroupReply.OffsetsFetched(why, List.of()));
@@ -70,6 +72,8 @@ final class Offsets {
         }
         List<TopicPartition> wanted = fetch.partitions();
         List<KnownOffset> known = known(
+                image,
+                now,
                 wanted == null
                         ? state.offsets().values().stream()
                         : wanted.stream().distinct().map(state.offsets()::get).filter(Objects::nonNull));
@@ -78,13 +82,14 @@ final class Offsets {
             return;
         }
         Collection<TopicPartition> asked = wanted == null ? state.pending().partitions() : wanted;
-        List<KnownOffset> pending =
-                known(asked.stream().distinct().flatMap(partition -> state.pending().of(partition).stream()));
+        List<KnownOffset> pending = known(
+                image, now, asked.stream().distinct().flatMap(partition -> state.pending().of(partition).stream()));
         out.answer(to, new GroupReply.OffsetsFetched(null, known, pending));
     }
 
-    private static List<KnownOffset> known(Stream<CommittedOffset> offsets) {
-        return offsets.map(offset -> new KnownOffset(
+    private static List<KnownOffset> known(MetadataImage image, long now, Stream<CommittedOffset> offsets) {
+        return offsets.filter(offset -> !offset.isOfDeletedTopic(image, now))
+                .map(offset -> new KnownOffset(
                         offset.partition(), offset.topicId(), offset.offset(), offset.leaderEpoch(), offset.metadata()))
                 .toList();
     }
@@ -147,6 +152,19 @@ final class Offsets {
                 : state.phase() != GroupPhase.EMPTY || state.roster().expectsAny() ? GroupRefusals.notEmpty() : null;
         if (why == null) out.emit(new GroupRemoved(now));
         out.answer(to, new GroupReply.Deleted(why));
+    }
+
+    /**
+     * Removes the offsets of deleted topics from the state, unless they are all that an empty group has. That group stays until
+     * they expire, so that deleting a topic does not delete groups.
+     */
+    void removeOfDeletedTopics(MetadataImage image, long now) {
+        List<TopicPartition> deleted = state.offsets().keySet().stream()
+                .filter(partition -> state.offsetsOf(partition).allMatch(offset -> offset.isOfDeletedTopic(image, now)))
+                .toList();
+        boolean endsGroup = state.phase() == GroupPhase.EMPTY
+                && deleted.size() == state.offsets().size();
+        if (!deleted.isEmpty() && !endsGroup) out.emit(new OffsetsRemoved(deleted));
     }
 
     /** Forgets what has come of age, and the group with the last of it. Where share groups stand never comes of age. */

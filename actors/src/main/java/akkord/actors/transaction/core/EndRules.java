@@ -39,12 +39,12 @@ final class EndRules {
     }
 
     /**
-     * Nobody has been added to the transaction. So nothing was acknowledged that could be committed; but something may be on its way,
-     * which would join the next one.
+     * Ends a transaction without partitions or groups. It bumps the epoch like any other, so that neither a write that is still in
+     * flight nor a late copy of this request can affect the next transaction.
      */
     private Attempt<Ended> endNothing(boolean commits, long now) {
         if (state().isEnding()) return refusals.isEnding();
-        return commits ? Attempt.done(ended(state().producer())) : endInNewEpoch(false, now);
+        return endInNewEpoch(commits, now);
     }
 
     private Attempt<Ended> endInNewEpoch(boolean commits, long now) {
@@ -86,7 +86,7 @@ final class EndRules {
         if (state().isEnding()) return refusals.isEnding();
         ProducerIdentity next = ids.take();
         if (next == null) return refusals.noProducerId();
-        out.emit(new ProducerGiven(next, by, state().timeoutMillis(), now));
+        out.emit(new ProducerGiven(next, by, state().timeoutMillis(), now, state().initRequest()));
         return Attempt.done(ended(next));
     }
 

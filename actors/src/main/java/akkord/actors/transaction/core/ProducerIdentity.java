@@ -18,4 +18,9 @@ public record ProducerIdentity(long id, short epoch) {
         if (epoch == Short.MAX_VALUE) throw new IllegalStateException("no epoch comes after " + this);
         return new ProducerIdentity(id, (short) (epoch + 1));
     }
+
+    /** Whether {@code next} can have replaced this identity: with a higher epoch, or with a new id after the last epoch. */
+    boolean mayPrecede(ProducerIdentity next) {
+        return (id == next.id && epoch < next.epoch) || epoch >= LAST_GIVEN;
+    }
 }

@@ -3,6 +3,7 @@ package akkord.actors.transaction.core;
 import akkord.actors.transaction.core.TransactionEffect.Tell;
 import akkord.actors.transaction.core.TransactionEvent.ProducerGiven;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.transaction.TransactionPhase;
 import akkord.protocol.transaction.TransactionReply;
 import akkord.protocol.transaction.TransactionRequest.InitProducer;
@@ -44,8 +45,12 @@ final class ProducerRules {
         ProducerIdentity former = request.producerId() == InitProducer.UNKNOWN
                 ? null
                 : new ProducerIdentity(request.producerId(), request.epoch());
-        if (former != null && state().phase() == TransactionPhase.DEAD) return refuse(refusals.forgotten(former));
-        if (former != null && !mayGoOn(former)) return refuse(refusals.fenced(former));
+        RequestNumber number = request.number();
+        if (number != null && number.equals(state().initRequest())) return repeated();
+        if (number != null && number.precedes(state().initRequest())) return refuse(refusals.lateBegin());
+        // As in Kafka, an unknown or expired transactional id accepts any producer id, and replaces it with a new one.
+        if (former != null && state().phase() != TransactionPhase.DEAD && !mayGoOn(former))
+            return refuse(refusals.fenced(former));
         // asked for beside the directory's answer, for both take a moment
         if (state().phase() == TransactionPhase.DEAD) ids.prepare();
         if (!registration.isInUse(now)) return refusals.noDirectory();
@@ -56,8 +61,15 @@ final class ProducerRules {
         if (state().isEnding()) return refusals.isEnding();
         ProducerIdentity next = next(former);
         if (next == null) return refusals.noProducerId();
-        out.emit(new ProducerGiven(next, former, timeoutMillis, now));
+        out.emit(new ProducerGiven(next, former, timeoutMillis, now, number));
         return Attempt.done(new TransactionReply.ProducerGiven(null, next.id(), next.epoch()));
+    }
+
+    /** A retry gets the same id and epoch while they are unused. After that it can only be a late copy. */
+    private Attempt<TransactionReply.ProducerGiven> repeated() {
+        if (state().phase() != TransactionPhase.EMPTY) return refuse(refusals.lateBegin());
+        ProducerIdentity producer = state().producer();
+        return Attempt.done(new TransactionReply.ProducerGiven(null, producer.id(), producer.epoch()));
     }
 
     /** Whoever was fenced comes back as nobody that is known here. */
@@ -68,8 +80,14 @@ final class ProducerRules {
     private @Nullable ProducerIdentity next(@Nullable ProducerIdentity former) {
         ProducerIdentity producer = state().producer();
         if (state().phase() == TransactionPhase.DEAD) return ids.take();
-        // it has not heard of it, for it asks again; nor has anybody else
-        boolean isGivenAlready = former != null && former.equals(state().former()) && producer.mayBeGiven();
+        // A producer that missed the response retries, and gets the same identity. An identity that this coordinator
+        // never gave out
+        // may be claimed by two instances (some clients always start with id 0 and epoch 0), so each claim gets a new
+        // epoch.
+        boolean isGivenAlready = former != null
+                && former.equals(state().former())
+                && former.mayPrecede(producer)
+                && producer.mayBeGiven();
         return isGivenAlready ? producer : ids.next(producer);
     }
 

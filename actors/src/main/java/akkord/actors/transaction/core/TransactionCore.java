@@ -85,6 +85,11 @@ public final class TransactionCore {
         out.written(beganMillis);
     }
 
+    /** Whether the journal has confirmed this coordinator so recently that it cannot have a successor yet. */
+    public boolean isTrusted(long nowMillis) {
+        return out.isTrusted(nowMillis);
+    }
+
     public List<TransactionEffect> initProducer(
             TransactionRequest.InitProducer request, Consumer<ProducerGiven> to, long nowMillis) {
         waiting.take(now -> producers.init(request, now), ProducerGiven::refused, to, nowMillis);

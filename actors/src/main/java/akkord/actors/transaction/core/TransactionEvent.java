@@ -1,6 +1,8 @@
 package akkord.actors.transaction.core;
 
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicIdPartition;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +13,16 @@ public sealed interface TransactionEvent extends TransactionPersisted {
      * Somebody may begin transactions; whoever could before is fenced.
      *
      * @param former who it was until then: it may ask again, as long as it has not used what it was given. Null: another one
+     * @param request the number of the request that started this producer; null if it had none
      */
     record ProducerGiven(
-            ProducerIdentity producer, @Nullable ProducerIdentity former, int timeoutMillis, long atMillis)
+            ProducerIdentity producer,
+            @Nullable ProducerIdentity former,
+            int timeoutMillis,
+            long atMillis,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            RequestNumber request)
             implements TransactionEvent {}
 
     /**

@@ -73,9 +73,13 @@ final class TransactionOutbox {
 
     /** That nobody else is the coordinator by now. Nobody is one of an id of which nothing is known. */
     void confirm(long now) {
-        boolean isTrusted = writtenMillis != null && now - writtenMillis <= trustedMillis;
+
         boolean writes = effects.stream().anyMatch(Persist.class::isInstance);
-        if (!isTrusted && !writes && state.phase() != TransactionPhase.DEAD) emit(new Confirmed(now));
+        if (!isTrusted(now) && !writes && state.phase() != TransactionPhase.DEAD) emit(new Confirmed(now));
+    }
+
+    boolean isTrusted(long now) {
+        return writtenMillis != null && now - writtenMillis <= trustedMillis;
     }
 
     void add(TransactionEffect effect) {

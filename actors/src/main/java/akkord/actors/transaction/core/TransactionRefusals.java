@@ -36,12 +36,11 @@ final class TransactionRefusals {
                         + ", or a transaction took longer than its timeout");
     }
 
-    /** It could have been fenced by somebody whom nothing is known of any more. */
-    Refusal forgotten(ProducerIdentity producer) {
+    Refusal lateBegin() {
         return new Refusal(
-                ErrorCode.PRODUCER_FENCED,
-                "transactional id " + transactionalId + " was not used for transactional.id.expiration.ms, and whether"
-                        + " producer " + producer.id() + " was its last one is not known any more. Start it anew");
+                ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                "this sender has already begun a transaction of transactional id " + transactionalId
+                        + " with this sequence or a higher one: use a higher sequence to begin again");
     }
 
     Refusal notPartOfIt() {

@@ -5,10 +5,12 @@ import akkord.actors.transaction.core.TransactionEvent.Confirmed;
 import akkord.actors.transaction.core.TransactionEvent.Decided;
 import akkord.actors.transaction.core.TransactionEvent.Joined;
 import akkord.actors.transaction.core.TransactionEvent.ProducerGiven;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.transaction.TransactionMarker;
 import akkord.protocol.transaction.TransactionNumber;
 import akkord.protocol.transaction.TransactionPhase;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions that may be part of it
  * @param outcome of the latest that has ended
  * @param changedMillis when anything happened last
+ * @param initRequest the number of the request that started the producer; null if it had none
  */
 public record TransactionState(
         TransactionPhase phase,
@@ -37,7 +40,8 @@ public record TransactionState(
         Set<TopicIdPartition> partitions,
         Set<String> groups,
         @Nullable Outcome outcome,
-        long changedMillis)
+        long changedMillis,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RequestNumber initRequest)
         implements TransactionPersisted {
 
     static final TransactionState NOTHING = new TransactionState(
@@ -50,7 +54,8 @@ public record TransactionState(
             Set.of(),
             Set.of(),
             null,
-            0);
+            0,
+            null);
 
     /** @param producer whose transaction it was */
     public record Outcome(ProducerIdentity producer, short markerEpoch, boolean commits) {}
@@ -75,7 +80,8 @@ public record TransactionState(
                 Set.of(),
                 Set.of(),
                 outcome,
-                given.atMillis());
+                given.atMillis(),
+                given.request());
     }
 
     private TransactionState joined(Joined joined) {
@@ -90,7 +96,8 @@ public record TransactionState(
                 both(partitions, joined.partitions()),
                 both(groups, joined.groups()),
                 outcome,
-                joined.atMillis());
+                joined.atMillis(),
+                initRequest);
     }
 
     /** Where nobody is part of it nobody need be told. */
@@ -107,7 +114,8 @@ public record TransactionState(
                 partitions,
                 groups,
                 reached,
-                decided.atMillis());
+                decided.atMillis(),
+                initRequest);
         return partitions.isEmpty() && groups.isEmpty() ? ending.completed(new Completed(decided.atMillis())) : ending;
     }
 
@@ -126,7 +134,8 @@ public record TransactionState(
                 Set.of(),
                 Set.of(),
                 outcome,
-                completed.atMillis());
+                completed.atMillis(),
+                initRequest);
     }
 
     /** In the same order everywhere, as {@link Set#copyOf} is not. */

@@ -298,7 +298,7 @@ class ConsumerHeartbeatTest {
 
     private Object fetched(String id, int epoch) {
         AtomicReference<GroupReply.OffsetsFetched> answer = new AtomicReference<>();
-        group.run(group.core.fetch(new GroupRequest.FetchOffsets(null, id, epoch, false), answer::set));
+        group.run(group.core.fetch(new GroupRequest.FetchOffsets(null, id, epoch, false), answer::set, group.now));
         return Hand.code(answer.get().why());
     }
 

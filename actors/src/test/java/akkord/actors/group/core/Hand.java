@@ -267,7 +267,7 @@ final class Hand {
     /** @return what is committed, by partition */
     Map<String, Long> offsets() {
         Map<String, Long> offsets = new HashMap<>();
-        this.<GroupReply.OffsetsFetched>await(to -> core.fetch(GroupRequest.FetchOffsets.byAnybody(null), to))
+        this.<GroupReply.OffsetsFetched>await(to -> core.fetch(GroupRequest.FetchOffsets.byAnybody(null), to, now))
                 .get()
                 .offsets()
                 .forEach(each -> offsets.put(each.partition().toString(), each.offset()));

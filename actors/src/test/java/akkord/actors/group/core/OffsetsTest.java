@@ -13,13 +13,18 @@ import static akkord.protocol.domain.ErrorCode.REBALANCE_IN_PROGRESS;
 import static akkord.protocol.domain.ErrorCode.UNKNOWN_MEMBER_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.GroupPhase;
+import akkord.protocol.group.GroupReply;
 import akkord.protocol.group.GroupRequest;
 import akkord.protocol.group.GroupRequest.MemberProtocol;
+import akkord.protocol.metadata.MetadataImage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Committed offsets: whose count, what is kept, and for how long. */
@@ -186,5 +191,79 @@ class OffsetsTest {
         assertThat(group.offsets()).isEqualTo(Map.of("t-0", 9L));
         assertThat(group.commit(ids.get(0), 1, "t", 0, 10)).isNull();
         group.pass(INITIAL_DELAY);
+    }
+
+    @Test
+    void aLateCommitDoesNotReplaceALaterOneOfItsSender() {
+        assertThat(commit("t", 1, 20, new RequestNumber(5, 2))).isNull();
+        group.restartFromSnapshot();
+        assertThat(commit("t", 1, 10, new RequestNumber(5, 1))).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(group.offsets()).isEqualTo(Map.of("t-0", 20L));
+        assertThat(commit("t", 1, 20, new RequestNumber(5, 2))).as("a retry").isNull();
+        assertThat(commit("u", 1, 10, new RequestNumber(5, 1)))
+                .as("another partition")
+                .isNull();
+        assertThat(commit("t", 1, 3, new RequestNumber(6, 1)))
+                .as("another sender")
+                .isNull();
+    }
+
+    @Test
+    void theOffsetsOfADeletedTopicAreGoneAlsoForANewTopicOfItsName() {
+        Topics topics = new Topics().with("t", 1).with("u", 1);
+        group.image = topics.image();
+        commit("t", 1, 5, null);
+        commit("u", 1, 6, null);
+        group.image = topics.without("t").image();
+        assertThat(group.offsets()).isEqualTo(Map.of("u-0", 6L));
+        group.image = topics.with("t", 2, 1).image();
+        group.restart();
+        assertThat(group.offsets()).isEqualTo(Map.of("u-0", 6L));
+        group.run(group.core.sweep(group.now));
+        assertThat(group.core.snapshot().offsets()).hasSize(1);
+        commit("t", 2, 1, null);
+        assertThat(group.offsets()).isEqualTo(Map.of("t-0", 1L, "u-0", 6L));
+    }
+
+    @Test
+    void aGroupOutlivesItsOnlyTopic() {
+        Topics topics = new Topics().with("t", 1);
+        group.image = topics.image();
+        commit("t", 1, 5, null);
+        group.image = topics.without("t").image();
+        group.run(group.core.sweep(group.now));
+        assertThat(group.offsets()).isEmpty();
+        assertThat(group.phase()).isEqualTo(GroupPhase.EMPTY);
+    }
+
+    @Test
+    void aCoordinatorWhoseMetadataIsOlderThanTheTopicKeepsItsOffsets() {
+        Topics topics = new Topics();
+        MetadataImage before = topics.image();
+        group.image = topics.with("t", 1).image();
+        commit("t", 1, 5, null);
+        group.image = before;
+        group.now += 3_600_000;
+        assertThat(group.offsets()).isEqualTo(Map.of("t-0", 5L));
+    }
+
+    /** Offsets that an older build stored have no metadata version either. */
+    @Test
+    void aTopicThatTheCoordinatorNeverSawCountsAsDeletedAfterAMinute() {
+        group.image = new Topics().image();
+        commit("t", 1, 5, null);
+        assertThat(group.offsets()).isEqualTo(Map.of("t-0", 5L));
+        group.now += 60_001;
+        assertThat(group.offsets()).isEmpty();
+    }
+
+    /** @param times how often a topic of that name was created */
+    private ErrorCode commit(String topic, int times, long offset, RequestNumber number) {
+        var one = new GroupRequest.OffsetToCommit(
+                new TopicPartition(topic, 0), Topics.id(topic, times), offset, 0, "", -1);
+        var request = new GroupRequest.CommitOffsets("", null, -1, List.of(one), GroupRequest.Dialect.EPOCHS, number);
+        AtomicReference<GroupReply.OffsetsCommitted> reply = new AtomicReference<>();
+        group.run(group.core.commit(request, reply::set, group.now));
+        return code(reply.get().refusals().get(0));
     }
 }

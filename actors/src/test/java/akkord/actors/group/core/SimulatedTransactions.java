@@ -174,7 +174,7 @@ final class SimulatedTransactions {
     Long stableOffset(TopicPartition partition) {
         boolean stable = fault != Fault.READS_UNSTABLE_OFFSETS;
         AtomicReference<OffsetsFetched> answer = new AtomicReference<>();
-        hand.run(hand.core.fetch(new FetchOffsets(List.of(partition), null, -1, stable), answer::set));
+        hand.run(hand.core.fetch(new FetchOffsets(List.of(partition), null, -1, stable), answer::set, hand.now));
         if (!answer.get().settled()) return null;
         return answer.get().offsets().stream()
                 .map(KnownOffset::offset)
@@ -251,7 +251,7 @@ final class SimulatedTransactions {
     private OffsetsFetched known(List<TopicPartition> partitions) {
         AtomicReference<OffsetsFetched> answer = new AtomicReference<>();
         boolean stable = fault != Fault.READS_UNSTABLE_OFFSETS;
-        hand.run(hand.core.fetch(new FetchOffsets(partitions, null, -1, stable), answer::set));
+        hand.run(hand.core.fetch(new FetchOffsets(partitions, null, -1, stable), answer::set, hand.now));
         return answer.get();
     }
 

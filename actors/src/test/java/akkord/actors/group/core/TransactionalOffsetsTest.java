@@ -32,7 +32,7 @@ class TransactionalOffsetsTest {
     /** What whoever goes on from the offsets has to wait for. */
     private Map<String, Long> pending() {
         AtomicReference<OffsetsFetched> answer = new AtomicReference<>();
-        group.run(group.core.fetch(new FetchOffsets(null, null, -1, true), answer::set));
+        group.run(group.core.fetch(new FetchOffsets(null, null, -1, true), answer::set, group.now));
         Map<String, Long> pending = new HashMap<>();
         if (answer.get().pending() != null)
             answer.get().pending().forEach(each -> pending.put(each.partition().toString(), each.offset()));

@@ -135,17 +135,48 @@ class KnownTroubleTest {
         assertThat(hand.join(8, 0, 1)).isEqualTo("1");
     }
 
-    /** apache/kafka#17822. */
+    /** apache/kafka#17822. As in Kafka the old identity may start again, but it gets a new producer id and cannot write as before. */
     @Test
-    void whoWasFencedStaysFencedWhenTheIdHasExpired() {
+    void aProducerWhoseIdHasExpiredGetsANewProducerId() {
         hand.init();
         hand.init();
         hand.now += TransactionHand.EXPIRATION_MILLIS;
         hand.rest();
-        assertThat(hand.join(7, 0, 1)).isEqualTo("INVALID_PRODUCER_ID_MAPPING");
-        assertThat(hand.init(7, 0)).isEqualTo("PRODUCER_FENCED");
-        assertThat(hand.init()).isEqualTo("8/0");
-        assertThat(hand.init(7, 0)).isEqualTo("PRODUCER_FENCED");
+        assertThat(hand.join(7, 1, 1)).isEqualTo("INVALID_PRODUCER_ID_MAPPING");
+        assertThat(hand.init(7, 1)).isEqualTo("8/0");
+        assertThat(hand.join(7, 1, 1)).isEqualTo("INVALID_PRODUCER_ID_MAPPING");
+        assertThat(hand.init(7, 0)).as("an older instance").isEqualTo("PRODUCER_FENCED");
+        assertThat(hand.join(8, 0, 1)).isEqualTo("0");
+    }
+
+    /** The first request of the Node.js client of Platformatic. */
+    @Test
+    void anUnknownIdAcceptsProducerZeroAndNeverGivesTwoInstancesOneEpoch() {
+        assertThat(hand.init(0, 0)).isEqualTo("7/0");
+        assertThat(hand.init(0, 0)).as("a retry, or a second instance").isEqualTo("7/1");
+        assertThat(hand.join(7, 0, 1)).isEqualTo("PRODUCER_FENCED");
+    }
+
+    @Test
+    void aLateCommitOfAnEmptyTransactionDoesNotCommitTheNextOne() {
+        hand.init();
+        assertThat(hand.commitAndBump(7, 0)).isEqualTo("7/1");
+        hand.join(7, 1, 1);
+        hand.commitAndBump(7, 0);
+        assertThat(hand.core.describe().phase()).isEqualTo(TransactionPhase.ONGOING);
+    }
+
+    @Test
+    void aLateBeginDoesNotAbortItsSendersTransaction() {
+        assertThat(hand.begin(5, 2)).isEqualTo("7/0");
+        assertThat(hand.begin(5, 2)).as("a retry").isEqualTo("7/0");
+        hand.join(7, 0, 1);
+        hand.failOver();
+        assertThat(hand.begin(5, 2)).isEqualTo("OUT_OF_ORDER_SEQUENCE_NUMBER");
+        assertThat(hand.begin(5, 1)).isEqualTo("OUT_OF_ORDER_SEQUENCE_NUMBER");
+        assertThat(hand.core.describe().phase()).isEqualTo(TransactionPhase.ONGOING);
+        assertThat(hand.begin(5, 3)).isEqualTo("7/2");
+        assertThat(hand.begin(6, 1)).as("another sender").isEqualTo("7/3");
     }
 
     /** apache/kafka#8239. */
@@ -223,16 +254,13 @@ class KnownTroubleTest {
 
     /** apache/kafka#18448. */
     @Test
-    void anEmptyTransactionCanBeCommittedAndWritesNothing() {
+    void anEmptyTransactionCanBeCommittedAndWritesNoMarker() {
         hand.init();
-        int writes = hand.writes;
-        assertThat(hand.commitAndBump(7, 0)).isEqualTo("7/0");
-        assertThat(hand.writes).isEqualTo(writes);
+        assertThat(hand.commitAndBump(7, 0)).isEqualTo("7/1");
+        assertThat(hand.commitAndBump(7, 0)).as("a retry").isEqualTo("7/1");
+        assertThat(hand.abortAndBump(7, 1)).isEqualTo("7/2");
+        assertThat(hand.abortAndBump(7, 1)).as("a retry").isEqualTo("7/2");
         assertThat(hand.markers).isEmpty();
-        // what was sent and not answered may come yet: it must not be part of the next one
-        assertThat(hand.abortAndBump(7, 0)).isEqualTo("7/1");
-        assertThat(hand.markers).isEmpty();
-        assertThat(hand.abortAndBump(7, 0)).isEqualTo("7/1");
     }
 
     /** flink-connector-kafka#321. */

@@ -4,6 +4,7 @@ import akkord.actors.transaction.core.TransactionEffect.AskProducerId;
 import akkord.actors.transaction.core.TransactionEffect.SendMarkers;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.transaction.DirectoryEntry;
@@ -71,6 +72,13 @@ final class TransactionHand {
 
     String init(long id, int epoch, int timeoutMillis) {
         InitProducer request = new InitProducer(timeoutMillis, id, (short) epoch);
+        return ask(to -> core.initProducer(request, to, now), this::given);
+    }
+
+    /** As Begin over gRPC with a number. */
+    String begin(long sender, long sequence) {
+        InitProducer request =
+                new InitProducer(TIMEOUT_MILLIS, InitProducer.UNKNOWN, (short) -1, new RequestNumber(sender, sequence));
         return ask(to -> core.initProducer(request, to, now), this::given);
     }
 
@@ -159,7 +167,7 @@ final class TransactionHand {
     void has(ProducerIdentity producer) {
         if (init().equals(WAITS)) throw new IllegalStateException("the id is in use");
         carryOut(List.of(new TransactionEffect.Persist(
-                new TransactionEvent.ProducerGiven(producer, null, TIMEOUT_MILLIS, now))));
+                new TransactionEvent.ProducerGiven(producer, null, TIMEOUT_MILLIS, now, null))));
         failOver();
     }
 

@@ -52,7 +52,7 @@ final class SimulatedCoordinator extends SimulatedActor<TransactionCore, Transac
 
     /** As if the producer had used most of its epochs. */
     void isOld(ProducerIdentity producer) {
-        has(new TransactionEvent.ProducerGiven(producer, null, TIMEOUT_MILLIS, world.now()));
+        has(new TransactionEvent.ProducerGiven(producer, null, TIMEOUT_MILLIS, world.now(), null));
     }
 
     void init(InitProducer request, Consumer<TransactionReply.ProducerGiven> to) {

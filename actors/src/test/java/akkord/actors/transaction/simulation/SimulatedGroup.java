@@ -70,7 +70,7 @@ final class SimulatedGroup extends SimulatedActor<GroupCore, GroupEvent, GroupEf
     /** @param to the offset, 0 where there is none, or {@link #UNSTABLE} */
     void fetch(LongConsumer to) {
         FetchOffsets fetch = new FetchOffsets(List.of(INPUT), null, -1, true);
-        take(core -> core.fetch(fetch, fetched -> world.answer(() -> to.accept(offset(fetched)))));
+        take(core -> core.fetch(fetch, fetched -> world.answer(() -> to.accept(offset(fetched))), world.now()));
     }
 
     private static long offset(OffsetsFetched fetched) {

@@ -71,6 +71,11 @@ public final class JournalState {
         return forgottenTo > 0;
     }
 
+    /** Whether the id has no events or snapshots, and a {@code highestSequenceNr} that was read for it comes from forgotten ids. */
+    public synchronized boolean hasNoHistory(String persistenceId, long highestSequenceNr) {
+        return forgottenTo >= highestSequenceNr && !histories.containsKey(persistenceId);
+    }
+
     public synchronized long highestSequenceNr(String persistenceId) {
         History history = histories.get(persistenceId);
         return history == null ? forgottenTo : history.highest();

@@ -43,7 +43,7 @@ public final class RequestTable implements RequestKinds {
         Leaders leaders = new Leaders(context);
         CurrentLeaders current = new CurrentLeaders(context);
         ShownChanges changes = new ShownChanges(context, topicWaitMax);
-        ShareOffsets shareOffsets = new ShareOffsets(context::groups, context::shares);
+        ShareOffsets shareOffsets = new ShareOffsets(() -> context.groups().onThisNode(), context::shares);
         followers = new ReplicaFetchHandler(context, leaders, FetchRequests.fetches(context, leaders, current));
         Authorizer authorizer = AclAuthorizer.of(context.settings(), context.metadata());
         SecurityAdmin admin = new SecurityAdmin(context.controller(), context.metadata(), authorizer, topicWaitMax);

@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,8 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
             throws InterruptedException {
         BeginTransactionRequest begin = BeginTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
+                // so that an attempt which a slow node delivers late does not fence this producer
+                .setSender(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
                 .setTimeoutMs((int) timeout.toMillis())
                 .build();
         long end = System.nanoTime() + BEGIN_WITHIN.toNanos();

@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc.consume;
 import akka.actor.typed.ActorRef;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.ConsumerBytes;
@@ -15,6 +16,7 @@ import akkord.protocol.group.GroupRequest.OffsetToCommit;
 import akkord.protocol.group.RangeAssignment;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +42,8 @@ final class Membership {
     private static final int ASKED_AT_A_TIME = 500;
 
     private final GroupAccess groups;
+    private final MetadataCache metadata;
+    private final RequestNumber.Series commits = new RequestNumber.Series();
     private final String group;
     private final @Nullable String instanceId;
     private final List<String> topics;
@@ -55,6 +59,7 @@ final class Membership {
 
     Membership(ConsumeContext context, JoinConsumers join) {
         this.groups = context.groups();
+        this.metadata = context.metadata();
         this.group = join.getGroup();
         this.instanceId = join.getInstanceId().isEmpty() ? null : join.getInstanceId();
         this.topics = List.copyOf(join.getTopicsList());
@@ -192,9 +197,12 @@ final class Membership {
         List<OffsetToCommit> offsets = new ArrayList<>();
         positions.forEach((partition, offset) -> {
             TopicId topic = topicsRead.get(partition.topic());
-            if (topic != null) offsets.add(new OffsetToCommit(partition, topic, offset, NO_EPOCH, "", AS_SET));
+            // a deleted topic has no offsets, and its name may belong to a new topic by now
+            if (topic != null && metadata.image().topicNames().containsKey(topic))
+                offsets.add(new OffsetToCommit(partition, topic, offset, NO_EPOCH, "", AS_SET));
         });
-        GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets(memberId, instanceId, inGeneration, offsets);
+        GroupRequest.CommitOffsets commit =
+                new GroupRequest.CommitOffsets(memberId, instanceId, inGeneration, offsets).numbered(commits.next());
         return ask(replyTo -> new GroupCommand.CommitOffsets(commit, replyTo));
     }
 

@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc.group;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
@@ -45,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,9 @@ public final class GroupsService implements Groups {
     private final GroupAccess groups;
     private final ShareOffsets shares;
     private final LocalLeaders led;
+
+    /** Orders the commits of clients that send no number by their arrival at this node. */
+    private final RequestNumber.Series arrivals = new RequestNumber.Series();
 
     public GroupsService(GroupAccess groups, ShareOffsets shares, MetadataCache metadata, LocalLeaders led) {
         this.metadata = metadata;
@@ -206,8 +211,13 @@ public final class GroupsService implements Groups {
         List<OffsetToCommit> offsets = new ArrayList<>();
         for (NewGroupOffset offset : in.getOffsetsList())
             offsets.add(toCommit(offset.getTopic(), offset.getPartition(), offset.getOffset()));
+        RequestNumber ofClient = RequestNumber.of(in.getSender(), in.getSequence());
+        RequestNumber number = ofClient != null ? ofClient : arrivals.next();
+        // Of two concurrent calls without numbers either may come last, so the overtaken one has succeeded.
+        Predicate<Refusal> fails = why -> ofClient != null || why.code() != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
         return groups.<GroupReply.Described>ask(name, GroupCommand.Describe::new)
-                .thenCompose(group -> group.type() == GroupType.SHARE ? start(name, offsets) : commit(name, offsets));
+                .thenCompose(group ->
+                        group.type() == GroupType.SHARE ? start(name, offsets) : commit(name, offsets, number, fails));
     }
 
     private CompletionStage<SetGroupOffsetsResponse> start(String name, List<OffsetToCommit> offsets) {
@@ -223,12 +233,15 @@ public final class GroupsService implements Groups {
         });
     }
 
-    private CompletionStage<SetGroupOffsetsResponse> commit(String name, List<OffsetToCommit> offsets) {
-        GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets("", null, FROM_OUTSIDE, offsets);
+    private CompletionStage<SetGroupOffsetsResponse> commit(
+            String name, List<OffsetToCommit> offsets, RequestNumber number, Predicate<Refusal> fails) {
+        GroupRequest.CommitOffsets commit =
+                new GroupRequest.CommitOffsets("", null, FROM_OUTSIDE, offsets).numbered(number);
         return groups.<GroupReply.OffsetsCommitted>ask(name, replyTo -> new GroupCommand.CommitOffsets(commit, replyTo))
                 .thenApply(committed -> {
                     committed.refusals().stream()
                             .filter(Objects::nonNull)
+                            .filter(fails)
                             .findFirst()
                             .ifPresent(why -> {
                                 throw new RefusedException(explained(why));

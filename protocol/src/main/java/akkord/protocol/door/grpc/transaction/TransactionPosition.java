@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc.transaction;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.TopicInTransaction;
 import akkord.protocol.grpc.v1.Transaction;
@@ -68,6 +69,19 @@ public record TransactionPosition(String transactionalId, TransactionState state
 
     public short epoch() {
         return (short) state.getEpoch();
+    }
+
+    /** The number of a CommitOffsets call at this position. A stream's responses drop the count of those, but count its writes. */
+    RequestNumber offsetCommitNumber() {
+        return new RequestNumber(
+                producerId() << Short.SIZE | epoch(),
+                (long) state.getRequests() << Integer.SIZE | Integer.toUnsignedLong(state.getOffsetCommits()));
+    }
+
+    TransactionPosition afterOffsetCommit() {
+        return new TransactionPosition(
+                transactionalId,
+                state.toBuilder().setOffsetCommits(state.getOffsetCommits() + 1).build());
     }
 
     /** Over how many partitions records are spread: as many as there were at first. */

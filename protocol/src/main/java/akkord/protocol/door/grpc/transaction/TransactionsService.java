@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc.transaction;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.door.grpc.service.GrpcStatuses;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupName;
@@ -63,7 +64,10 @@ public final class TransactionsService implements Transactions {
         long timeoutMillis = in.getTimeoutMs() == 0
                 ? context.settings().timeoutDefault().toMillis()
                 : Integer.toUnsignedLong(in.getTimeoutMs());
-        return fence(id, (int) Math.min(Integer.MAX_VALUE, timeoutMillis))
+        return fence(
+                        id,
+                        (int) Math.min(Integer.MAX_VALUE, timeoutMillis),
+                        RequestNumber.of(in.getSender(), in.getSequence()))
                 .thenApply(given -> BeginTransactionResponse.newBuilder()
                         .setTransaction(TransactionPosition.begun(id, given.producerId(), given.epoch())
                                 .toMessage())
@@ -81,9 +85,10 @@ public final class TransactionsService implements Transactions {
     }
 
     /** Whoever has the id is refused from then on, and its transaction aborted. */
-    private CompletionStage<TransactionReply.ProducerGiven> fence(String id, int timeoutMillis) {
-        TransactionRequest.InitProducer anew =
-                new TransactionRequest.InitProducer(timeoutMillis, TransactionRequest.InitProducer.UNKNOWN, (short) -1);
+    private CompletionStage<TransactionReply.ProducerGiven> fence(
+            String id, int timeoutMillis, @Nullable RequestNumber number) {
+        TransactionRequest.InitProducer anew = new TransactionRequest.InitProducer(
+                timeoutMillis, TransactionRequest.InitProducer.UNKNOWN, (short) -1, number);
         return coordinators.ask(
                 id, TransactionReply.ProducerGiven::why, replyTo -> new TransactionCommand.InitProducer(anew, replyTo));
     }
@@ -101,7 +106,8 @@ public final class TransactionsService implements Transactions {
                 null,
                 isMember ? in.getGeneration() : FROM_OUTSIDE,
                 offsets,
-                GroupRequest.Dialect.MEMBERS);
+                GroupRequest.Dialect.MEMBERS,
+                position.offsetCommitNumber());
         TransactionalProducer producer = new TransactionalProducer(position.transactionalId(), true);
         return coordinators
                 .patiently(
@@ -116,7 +122,7 @@ public final class TransactionsService implements Transactions {
                         TransactionsService::firstRefusal)
                 .exceptionallyCompose(failure -> explained(failure, group, isMember))
                 .thenApply(done -> CommitTransactionOffsetsResponse.newBuilder()
-                        .setTransaction(in.getTransaction())
+                        .setTransaction(position.afterOffsetCommit().toMessage())
                         .build());
     }
 
@@ -235,7 +241,7 @@ public final class TransactionsService implements Transactions {
                 String id = checked(in.getTransactionalId());
                 yield described(id)
                         .thenCompose(described -> described.phase() == TransactionPhase.ONGOING
-                                ? fence(id, described.timeoutMillis())
+                                ? fence(id, described.timeoutMillis(), null)
                                 : refused(ErrorCode.INVALID_TXN_STATE, notOpen(id, described.phase())))
                         .thenApply(done -> ForceAbortResponse.getDefaultInstance());
             }

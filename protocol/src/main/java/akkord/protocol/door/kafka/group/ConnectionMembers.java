@@ -73,6 +73,7 @@ public final class ConnectionMembers {
         Map<String, List<String>> byGroup = new HashMap<>();
         for (GroupMember each : heard)
             byGroup.computeIfAbsent(each.group(), group -> new ArrayList<>()).add(each.member());
-        byGroup.forEach((group, members) -> groups.tell(group, new GroupCommand.ConnectionClosed(members)));
+        byGroup.forEach(
+                (group, members) -> groups.onThisNode().tell(group, new GroupCommand.ConnectionClosed(members)));
     }
 }

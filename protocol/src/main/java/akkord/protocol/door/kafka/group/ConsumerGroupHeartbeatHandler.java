@@ -48,6 +48,7 @@ final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGrou
         ConnectionMembers.on(call, context.groups())
                 .heartbeat(request.groupId(), heartbeat.memberId(), heartbeat.memberEpoch());
         context.groups()
+                .onThisNode()
                 .<GroupReply.ConsumerHeartbeatSeen>ask(
                         request.groupId(), replyTo -> new GroupCommand.ConsumerHeartbeat(heartbeat, replyTo))
                 .whenComplete((seen, failure) -> call.answer(

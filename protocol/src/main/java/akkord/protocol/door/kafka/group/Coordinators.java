@@ -31,18 +31,19 @@ public final class Coordinators {
     /** The node on which the group's coordinator runs; fails where none says so. */
     CompletionStage<NodeImage> find(String group) {
         return context.groups()
-                .<GroupReply.Located>ask(group, GroupCommand.Locate::new)
+                .<GroupReply.Located>ask(group, GroupCommand.Locate::of)
                 .thenApply(located -> node(located.node()));
     }
 
     /** The node on which the coordinator of a transactional id runs; fails where none says so. */
     CompletionStage<NodeImage> findOfTransactions(String transactionalId) {
         return context.transactions()
-                .<TransactionReply.Located>ask(transactionalId, TransactionCommand.Locate::new)
+                .<TransactionReply.Located>ask(transactionalId, TransactionCommand.Locate::of)
                 .thenApply(located -> node(located.node()));
     }
 
     private NodeImage node(int id) {
+        if (id < 0) throw new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "it is stopping or moving");
         NodeImage node = context.metadata().image().nodes().get(id);
         if (node == null)
             throw new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "node " + id + " is not known yet");

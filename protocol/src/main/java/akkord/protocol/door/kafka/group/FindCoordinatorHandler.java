@@ -17,8 +17,8 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Says where the coordinator of a group or of a transactional id runs, by asking it. Every node passes on what it is asked for
- * either, so an answer that is out of date costs a hop and nothing else.
+ * Says where the coordinator of a group or of a transactional id runs, by asking it. Only that node accepts requests
+ * that change the group or the transaction; the others answer NOT_COORDINATOR.
  */
 final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequestData> {
 

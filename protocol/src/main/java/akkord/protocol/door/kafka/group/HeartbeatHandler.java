@@ -28,6 +28,7 @@ final class HeartbeatHandler implements RequestHandler<HeartbeatRequestData> {
         GroupRequest.Heartbeat heartbeat =
                 new GroupRequest.Heartbeat(request.memberId(), request.groupInstanceId(), request.generationId());
         context.groups()
+                .onThisNode()
                 .<GroupReply.HeartbeatSeen>ask(
                         request.groupId(), replyTo -> new GroupCommand.Heartbeat(heartbeat, replyTo))
                 .whenComplete((seen, failure) -> call.answer(new HeartbeatResponseData()

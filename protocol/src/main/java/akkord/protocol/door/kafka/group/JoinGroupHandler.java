@@ -38,6 +38,7 @@ final class JoinGroupHandler implements RequestHandler<JoinGroupRequestData> {
         }
         GroupRequest.Join join = join(call, request);
         context.groups()
+                .onThisNode()
                 .<GroupReply.Joined>ask(
                         request.groupId(), patience(join), replyTo -> new GroupCommand.Join(join, replyTo))
                 .whenComplete((joined, failure) -> call.answer(

@@ -33,6 +33,7 @@ final class LeaveGroupHandler implements RequestHandler<LeaveGroupRequestData> {
         ConnectionMembers heard = ConnectionMembers.on(call, context.groups());
         leave.members().forEach(leaver -> heard.left(request.groupId(), leaver.memberId()));
         context.groups()
+                .onThisNode()
                 .<GroupReply.Left>ask(request.groupId(), replyTo -> new GroupCommand.Leave(leave, replyTo))
                 .whenComplete((left, failure) -> call.answer(
                         failure == null

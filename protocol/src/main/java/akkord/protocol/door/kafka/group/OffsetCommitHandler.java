@@ -73,6 +73,7 @@ final class OffsetCommitHandler implements RequestHandler<OffsetCommitRequestDat
                 offsets.offsets(),
                 call.version() < EPOCHS_FROM ? Dialect.GENERATIONS : Dialect.EPOCHS);
         context.groups()
+                .onThisNode()
                 .<GroupReply.OffsetsCommitted>ask(
                         request.groupId(), timeout, replyTo -> new GroupCommand.CommitOffsets(commit, replyTo))
                 .whenComplete((committed, failure) -> {

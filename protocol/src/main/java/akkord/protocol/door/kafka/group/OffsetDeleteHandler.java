@@ -59,6 +59,7 @@ final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteRequestDat
             OffsetDeleteResponseData response) {
         GroupRequest.DeleteOffsets delete = new GroupRequest.DeleteOffsets(partitions);
         context.groups()
+                .onThisNode()
                 .<GroupReply.OffsetsDeleted>ask(group, replyTo -> new GroupCommand.DeleteOffsets(delete, replyTo))
                 .whenComplete((deleted, failure) -> {
                     short whole = failure == null ? Coordinators.code(deleted.why()) : Coordinators.code(failure);

@@ -98,6 +98,7 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
         if (heartbeat.memberEpoch() < JOINS) heard.left(request.groupId(), heartbeat.memberId());
         else heard.heard(request.groupId(), heartbeat.memberId());
         context.groups()
+                .onThisNode()
                 .<StreamsHeartbeatSeen>ask(
                         request.groupId(), replyTo -> new GroupCommand.StreamsBeat(heartbeat, replyTo))
                 .whenComplete((seen, failure) -> call.answer(

@@ -47,6 +47,7 @@ final class SyncGroupHandler implements RequestHandler<SyncGroupRequestData> {
                 request.protocolName(),
                 assignments);
         context.groups()
+                .onThisNode()
                 .<GroupReply.Synced>ask(request.groupId(), patience, replyTo -> new GroupCommand.Sync(sync, replyTo))
                 .whenComplete((synced, failure) -> call.answer(
                         failure == null

@@ -87,6 +87,7 @@ final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequ
         TransactionalProducer producer =
                 new TransactionalProducer(request.transactionalId(), call.version() >= JOINS_FROM);
         context.groups()
+                .onThisNode()
                 .<GroupReply.OffsetsCommitted>ask(
                         request.groupId(),
                         timeout,

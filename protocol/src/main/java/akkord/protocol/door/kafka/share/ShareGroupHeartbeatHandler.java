@@ -60,6 +60,7 @@ final class ShareGroupHeartbeatHandler implements RequestHandler<ShareGroupHeart
         ConnectionMembers.on(call, context.groups())
                 .heartbeat(request.groupId(), heartbeat.memberId(), heartbeat.memberEpoch());
         context.groups()
+                .onThisNode()
                 .<GroupReply.ConsumerHeartbeatSeen>ask(
                         request.groupId(), replyTo -> new GroupCommand.ShareHeartbeat(heartbeat, replyTo))
                 .whenComplete((seen, failure) -> call.answer(

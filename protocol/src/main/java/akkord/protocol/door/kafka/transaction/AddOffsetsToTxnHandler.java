@@ -35,6 +35,7 @@ final class AddOffsetsToTxnHandler implements RequestHandler<AddOffsetsToTxnRequ
         TransactionRequest.AddGroup add = new TransactionRequest.AddGroup(
                 request.producerId(), request.producerEpoch(), request.groupId(), false);
         context.transactions()
+                .onThisNode()
                 .<Joined>ask(request.transactionalId(), replyTo -> new TransactionCommand.AddGroup(add, replyTo))
                 .whenComplete((joined, failure) -> answer(
                         call,

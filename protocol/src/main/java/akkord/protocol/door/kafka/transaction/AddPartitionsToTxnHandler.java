@@ -125,6 +125,7 @@ final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToT
         TransactionRequest.AddPartitions add = new TransactionRequest.AddPartitions(
                 asked.producerId(), asked.producerEpoch(), partitions, asked.verifyOnly());
         return context.transactions()
+                .onThisNode()
                 .ask(asked.transactionalId(), replyTo -> new TransactionCommand.AddPartitions(add, replyTo));
     }
 

@@ -33,6 +33,7 @@ final class EndTxnHandler implements RequestHandler<EndTxnRequestData> {
         TransactionRequest.End end = new TransactionRequest.End(
                 request.producerId(), request.producerEpoch(), request.committed(), call.version() >= BUMPS_FROM);
         context.transactions()
+                .onThisNode()
                 .<Ended>ask(request.transactionalId(), replyTo -> new TransactionCommand.End(end, replyTo))
                 .whenComplete((ended, failure) -> {
                     if (failure != null) refuse(call, ERRORS.of(failure, call.version()));

@@ -48,6 +48,7 @@ final class InitProducerIdHandler implements RequestHandler<InitProducerIdReques
         TransactionRequest.InitProducer init = new TransactionRequest.InitProducer(
                 request.transactionTimeoutMs(), request.producerId(), request.producerEpoch());
         context.transactions()
+                .onThisNode()
                 .<ProducerGiven>ask(
                         request.transactionalId(), replyTo -> new TransactionCommand.InitProducer(init, replyTo))
                 .whenComplete((given, failure) -> {
