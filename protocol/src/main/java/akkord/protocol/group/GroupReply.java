@@ -3,6 +3,7 @@ package akkord.protocol.group;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metadata.MetadataImage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +100,16 @@ public sealed interface GroupReply extends GroupMessage {
     }
 
     /** @param leaderEpoch -1: not known */
-    record KnownOffset(TopicPartition partition, TopicId topicId, long offset, int leaderEpoch, String metadata) {}
+    record KnownOffset(TopicPartition partition, TopicId topicId, long offset, int leaderEpoch, String metadata) {
+
+        /** Whether {@code image} has another topic under this name. The coordinator may not know of that topic yet. */
+        public boolean isOfFormerTopic(MetadataImage image) {
+            return !topicId.equals(TopicId.ZERO)
+                    && image.topic(partition.topic())
+                            .filter(topic -> !topic.id().equals(topicId))
+                            .isPresent();
+        }
+    }
 
     /** @param refusals by the place of the partition in the request; empty when all are refused by {@code why} */
     record OffsetsDeleted(@Nullable Refusal why, List<@Nullable Refusal> refusals) implements GroupReply {}

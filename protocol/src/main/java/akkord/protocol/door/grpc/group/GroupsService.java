@@ -141,8 +141,10 @@ public final class GroupsService implements Groups {
                     .thenApply(this::ofShares);
         GroupRequest.FetchOffsets all = GroupRequest.FetchOffsets.byAnybody(null);
         return groups.<GroupReply.OffsetsFetched>ask(name, replyTo -> new GroupCommand.FetchOffsets(all, replyTo))
-                .thenApply(
-                        fetched -> fetched.offsets().stream().map(this::offset).toList());
+                .thenApply(fetched -> fetched.offsets().stream()
+                        .filter(known -> !known.isOfFormerTopic(metadata.image()))
+                        .map(this::offset)
+                        .toList());
     }
 
     /** Only of partitions that have been read, or whose keeper says so now. */

@@ -1,6 +1,5 @@
 package akkord.protocol.door.kafka.group;
 
-import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.kafka.handler.Ids;
 import akkord.protocol.group.GroupCommand;
@@ -66,11 +65,11 @@ final class GroupOffsets {
             GroupReply.OffsetsFetched fetched, MetadataImage image) {
         Map<TopicPartition, OffsetFetchResponsePartitions> slots = new LinkedHashMap<>();
         for (KnownOffset offset : fetched.offsets())
-            if (isOfThisTopic(offset, image)) slots.put(offset.partition(), slot(offset));
+            if (!offset.isOfFormerTopic(image)) slots.put(offset.partition(), slot(offset));
         List<KnownOffset> pending = fetched.pending();
         if (pending == null) return slots;
         for (KnownOffset offset : pending)
-            if (isOfThisTopic(offset, image))
+            if (!offset.isOfFormerTopic(image))
                 slots.put(
                         offset.partition(),
                         nothing(offset.partition().partition()).setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code()));
@@ -89,13 +88,6 @@ final class GroupOffsets {
 
     private static Optional<String> name(OffsetFetchRequestTopics topic, MetadataImage image, boolean byId) {
         return byId ? image.topic(Ids.ours(topic.topicId())).map(TopicImage::name) : Optional.of(topic.name());
-    }
-
-    /** True also for a topic that this node does not know (yet): whoever asks is not to begin anew for that. */
-    private static boolean isOfThisTopic(KnownOffset offset, MetadataImage image) {
-        TopicId now =
-                image.topic(offset.partition().topic()).map(TopicImage::id).orElse(offset.topicId());
-        return offset.topicId().equals(TopicId.ZERO) || offset.topicId().equals(now);
     }
 
     private static OffsetFetchResponseGroup some(
