@@ -71,6 +71,20 @@ class JournalStateTest {
     }
 
     @Test
+    void aSequenceNumberThatGrewByForgettingIsToldFromOneThatGrewByAWrite() {
+        assertThat(state.hasNoHistory("unused", 1))
+                .as("read from another journal plugin")
+                .isFalse();
+        write("w", "forgotten", 1, 3);
+        delete("forgotten");
+        state.apply(new Operation.Forget("forgotten", 3));
+        assertThat(state.hasNoHistory("unused", state.highestSequenceNr("unused")))
+                .isTrue();
+        write("successor", "unused", 5, 1);
+        assertThat(state.hasNoHistory("unused", 4)).isFalse();
+    }
+
+    @Test
     void whatHasAnythingOrHasGoneOnIsNotForgotten() {
         write("w", "events", 1, 2);
         write("w", "snapshot", 1, 2);
