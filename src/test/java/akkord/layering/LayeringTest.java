@@ -34,6 +34,7 @@ class LayeringTest {
         "akkord.persistence.log.compaction..",
         "akkord.persistence.log.scrub..",
         "akkord.protocol.domain..",
+        "akkord.protocol.producer..",
         "akkord.protocol.metadata.."
     };
 
