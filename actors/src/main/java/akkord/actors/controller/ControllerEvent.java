@@ -99,7 +99,7 @@ public sealed interface ControllerEvent extends ControllerPersisted {
     /** @param partitions only the new ones, which follow those there are */
     record AddedPartitions(String topic, List<PartitionImage> partitions) {
         TopicImage appliedTo(ControllerState state) {
-            return state.existingTopic(topic).withMorePartitions(partitions);
+            return state.existingTopic(topic).withMorePartitions(partitions, state.version() + 1);
         }
     }
 

@@ -36,7 +36,7 @@ final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, 
                 TopicImage topic = topicToGrow(more, state, repeated);
                 AddedPartitions partitions = grow(topic, more, state, placement, budget);
                 added.add(partitions);
-                return topic.withMorePartitions(partitions.partitions());
+                return topic.withMorePartitions(partitions.partitions(), state.version() + 1);
             });
         }
         boolean changes = !command.validateOnly() && !added.isEmpty();

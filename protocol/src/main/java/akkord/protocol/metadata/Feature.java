@@ -17,7 +17,9 @@ public enum Feature {
     FOLDER_THROTTLE(2, "a limit on moves between data folders"),
 
     SECURITY(3, "users, ACLs and quotas"),
-    BALANCE(3, "balancing and draining nodes");
+    BALANCE(3, "balancing and draining nodes"),
+
+    PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins");
 
     private final int level;
     private final String description;

@@ -11,7 +11,10 @@ public final class ImageBytes {
     private ImageBytes() {}
 
     public static long of(TopicImage topic) {
-        long bytes = 120 + topic.name().length() + of(topic.config());
+        long bytes = 120
+                + topic.name().length()
+                + of(topic.config())
+                + 50L * topic.expansions().size();
         for (PartitionImage partition : topic.partitions()) bytes += of(partition);
         return bytes;
     }

@@ -1,6 +1,7 @@
 package akkord.protocol.metadata;
 
 import akkord.protocol.domain.TopicId;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,27 +11,57 @@ import java.util.Map;
  *
  * @param config only what was set on the topic itself
  * @param partitions by partition number
+ * @param expansions the last additions of partitions, oldest first; an older Akkord stores and sends none
  */
 public record TopicImage(
-        String name, TopicId id, boolean internal, Map<String, String> config, List<PartitionImage> partitions) {
+        String name,
+        TopicId id,
+        boolean internal,
+        Map<String, String> config,
+        List<PartitionImage> partitions,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Expansion> expansions) {
+
+    private static final int EXPANSIONS_MAX = 32;
+
+    /** @param version of the first image with the added partitions */
+    public record Expansion(long version, int partitionsBefore) {}
 
     public TopicImage {
         config = Map.copyOf(config);
         partitions = List.copyOf(partitions);
+        expansions = expansions == null ? List.of() : List.copyOf(expansions);
+    }
+
+    /** A topic that has never gained partitions. */
+    public TopicImage(
+            String name, TopicId id, boolean internal, Map<String, String> config, List<PartitionImage> partitions) {
+        this(name, id, internal, config, partitions, List.of());
     }
 
     public TopicImage withConfig(Map<String, String> newConfig) {
-        return new TopicImage(name, id, internal, newConfig, partitions);
+        return new TopicImage(name, id, internal, newConfig, partitions, expansions);
     }
 
-    /** With {@code more} after the partitions there are. */
-    public TopicImage withMorePartitions(List<PartitionImage> more) {
+    /** With {@code more} after the partitions there are. @param version of the first image that has them */
+    public TopicImage withMorePartitions(List<PartitionImage> more, long version) {
         List<PartitionImage> all = new ArrayList<>(partitions);
         all.addAll(more);
-        return new TopicImage(name, id, internal, config, all);
+        List<Expansion> history = new ArrayList<>(expansions);
+        history.add(new Expansion(version, partitions.size()));
+        if (history.size() > EXPANSIONS_MAX) history.remove(0);
+        return new TopicImage(name, id, internal, config, all, history);
     }
 
     public TopicImage withPartitions(List<PartitionImage> newPartitions) {
-        return new TopicImage(name, id, internal, config, newPartitions);
+        return new TopicImage(name, id, internal, config, newPartitions, expansions);
+    }
+
+    /**
+     * The number of partitions in the image of that version, or at the topic's creation if that was later. Exact unless the topic
+     * has gained partitions more than {@value #EXPANSIONS_MAX} times since.
+     */
+    public int partitionCountAt(long version) {
+        for (Expansion expansion : expansions) if (expansion.version() > version) return expansion.partitionsBefore();
+        return partitions.size();
     }
 }

@@ -103,7 +103,8 @@ final class GrpcServices {
     static Services create(ActorSystem<?> system, DoorContext context, DoorSettings settings) {
         TopicContext topics = context.forTopics(settings);
         TopicCreation creation = new TopicCreation(system, topics);
-        RemoteFetch fetch = new RemoteFetch(context.peers(system), context.leaders(), settings.fetch());
+        RemoteFetch fetch =
+                new RemoteFetch(context.peers(system), context.metadata(), context.leaders(), settings.fetch());
         ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, fetch.forMembers()));
         ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
         GroupsService groups =

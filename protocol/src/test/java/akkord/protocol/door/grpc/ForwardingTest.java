@@ -45,6 +45,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two doors: whichever is asked, a client gets to what the other one leads. */
 class ForwardingTest {
@@ -218,16 +220,67 @@ class ForwardingTest {
     }
 
     @Test
-    void soDoesWhoAsksItOnce() throws Exception {
+    void aFetchThatWaitsForASilentNodeIsAnsweredByTheNewLeader() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             here.node.createSplit("asked-in-vain", silent.getLocalPort());
-            CompletableFuture<Status> refused = CompletableFuture.supplyAsync(
-                    () -> here.refusal(
-                            "akkord.v1.Fetch/Fetch", there("asked-in-vain"), FetchResponse.getDefaultInstance()),
+            FetchRequest waiting =
+                    there("asked-in-vain").toBuilder().setMaxWaitMs(25_000).build();
+            CompletableFuture<FetchResponse> answer = CompletableFuture.supplyAsync(
+                    () -> here.call("akkord.v1.Fetch/Fetch", waiting, FetchResponse.getDefaultInstance()),
                     task -> new Thread(task).start());
             silent.accept();
             here.node.takeOver("asked-in-vain");
-            assertThat(refused.join().getDescription()).contains("node 2 does not lead it any more");
+            produce(request("asked-in-vain", 1, "new"));
+            assertThat(values(answer.join())).isEqualTo(Map.of(1, List.of("new")));
+        }
+    }
+
+    /** The old leader has appended and replicated the records, and never answers. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriteThatWaitsForASilentNodeFollowsTheNewLeaderAndIsStoredOnce(boolean streamed) throws Exception {
+        String topic = "followed-" + streamed;
+        create(topic);
+        MemoryPartition old = there.node.partition(topic, 1);
+        old.holdAnswers = true;
+        RunningDoor door = new RunningDoor("");
+        try {
+            door.node.givesProducerIds = true;
+            door.node.createSplit(topic, there.door.port());
+            ProduceRequest request = request(topic, 1, "a", "b");
+            CompletableFuture<ProduceResponse> answer = new CompletableFuture<>();
+            new Thread(() -> {
+                        try {
+                            answer.complete(
+                                    streamed
+                                            ? door.stream(
+                                                            "akkord.v1.Producer/ProduceStream",
+                                                            request,
+                                                            ProduceResponse.getDefaultInstance())
+                                                    .send(request)
+                                                    .halfClose()
+                                                    .next()
+                                            : door.call(
+                                                    "akkord.v1.Producer/Produce",
+                                                    request,
+                                                    ProduceResponse.getDefaultInstance()));
+                        } catch (Exception | AssertionError failure) {
+                            answer.completeExceptionally(failure);
+                        }
+                    })
+                    .start();
+            old.heldAnswers.take();
+
+            MemoryPartition successor = door.node.follow(topic, old);
+            door.node.takeOver(topic);
+            successor.lead(2);
+
+            assertThat(answer.join().getPositionsList())
+                    .extracting(RecordPosition::getOffset)
+                    .containsExactly(0L, 1L);
+            assertThat(successor.batchCount()).isOne();
+        } finally {
+            door.close();
         }
     }
 

@@ -7,6 +7,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.pattern.StatusReply;
 import akka.stream.javadsl.Source;
 import akkord.protocol.balance.BalanceAccess;
 import akkord.protocol.config.BrokerSettings;
@@ -64,6 +65,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
 
     final LiveSettings settings = new LiveSettings(1, BrokerSettings.DEFAULTS);
     final NoGroups groups = new NoGroups();
+    volatile boolean givesProducerIds;
     final MemoryTransactions transactions;
     private final ActorSystem<?> system;
     private final ActorRef<ControllerCommand> controller;
@@ -171,6 +173,10 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                     create.replyTo().tell(results(this.create(create.topics().get(0), create.validateOnly())));
                     return Behaviors.same();
                 })
+                .onMessage(ControllerCommand.AllocateProducerIds.class, allocate -> givesProducerIds, allocate -> {
+                    allocate.replyTo().tell(StatusReply.success(new ControllerCommand.ProducerIdBlock(1000, 1000)));
+                    return Behaviors.same();
+                })
                 .onMessage(DeleteTopics.class, delete -> {
                     delete.replyTo().tell(results(delete(delete.topics().get(0).name())));
                     return Behaviors.same();
@@ -203,7 +209,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                     more.topic(),
                     ErrorCode.INVALID_PARTITIONS,
                     "it has " + topic.partitions().size());
-        publish(topic.withPartitions(led(more.total())));
+        publish(topic.withMorePartitions(led(more.total() - topic.partitions().size()), image.version() + 1));
         return done(more.topic(), more.total());
     }
 

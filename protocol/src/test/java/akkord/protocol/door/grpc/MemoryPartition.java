@@ -63,7 +63,7 @@ final class MemoryPartition implements LocalPartition, LogReader {
     /** As if the leader were lost when others had only the first batch of the next append. */
     volatile boolean keepsOneBatch;
 
-    private final MemoryProducers producers = new MemoryProducers();
+    private volatile MemoryProducers producers = new MemoryProducers();
     private final List<PendingFetch> waiting = new CopyOnWriteArrayList<>();
     private final ActorRef<PartitionCommand> actor;
     private final List<AbortedTransaction> aborted = new CopyOnWriteArrayList<>();
@@ -122,6 +122,7 @@ final class MemoryPartition implements LocalPartition, LogReader {
     /** A replica of what {@code leader} has, which does not lead yet. */
     void copy(MemoryPartition leader) {
         batches.addAll(leader.batches);
+        producers = leader.producers;
         PartitionView all = leader.view;
         view = new PartitionView(
                 name,

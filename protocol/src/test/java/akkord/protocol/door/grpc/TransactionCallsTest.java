@@ -154,6 +154,33 @@ class TransactionCallsTest extends DoorCalls {
     }
 
     @Test
+    void soIsTheFirstOneAndTheNextTransactionUsesTheNewPartitions() {
+        Transaction transaction = begin("early");
+        create("grown-early", 2);
+        ProduceRequest.Builder keyed =
+                ProduceRequest.newBuilder().setTopic("grown-early").setTransaction(transaction);
+        for (int i = 0; i < 20; i++) keyed.addRecords(record("k" + i, "v"));
+        ProduceResponse lost = produce(keyed.build());
+        door.call(
+                "akkord.v1.Topics/AddPartitions",
+                AddPartitionsRequest.newBuilder()
+                        .setName("grown-early")
+                        .setTotal(7)
+                        .build(),
+                AddPartitionsResponse.getDefaultInstance());
+
+        ProduceResponse retried = produce(keyed.build());
+
+        assertThat(retried.getTransaction()).isEqualTo(lost.getTransaction());
+        for (int added = 2; added < 7; added++)
+            assertThat(door.node.partition("grown-early", added).batchCount()).isZero();
+        assertThat(produce(keyed.setTransaction(commit(retried.getTransaction()))
+                                .build())
+                        .getPositionsList())
+                .anyMatch(position -> position.getPartition() >= 2);
+    }
+
+    @Test
     void soIsOneThatComesAgainLongAfterwards() {
         create("late", 1);
         ProduceRequest first = in(begin("belated"), "late", "0");

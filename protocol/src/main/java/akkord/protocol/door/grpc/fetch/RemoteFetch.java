@@ -4,8 +4,9 @@ import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.japi.pf.PFBuilder;
 import akka.stream.Graph;
+import akka.stream.KillSwitches;
 import akka.stream.SourceShape;
-import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -14,6 +15,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.grpc.access.PeerClients;
 import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.door.grpc.service.GrpcStatuses;
+import akkord.protocol.door.grpc.service.LeaderWatch;
 import akkord.protocol.door.grpc.service.LocalLeaders;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Fetch;
@@ -22,9 +24,10 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.time.SteadyTime;
 import io.grpc.StatusRuntimeException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,9 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads what other nodes lead from those nodes, and what this node leads here; a client sees one answer, one stream. */
 public final class RemoteFetch implements Fetch {
 
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-
-    private final ActorSystem<?> system;
+    private final LeaderWatch watch;
     private final LocalLeaders led;
     private final Fetch here;
     private final PeerClients<FetchClient> peers;
@@ -47,8 +48,9 @@ public final class RemoteFetch implements Fetch {
     /** One node's share of a request. @param leader null: this node */
     private record Part(@Nullable NodeImage leader, Fetch node, FetchRequest request) {}
 
-    public RemoteFetch(PeerPorts ports, LocalLeaders led, FetchSettings settings) {
-        this.system = ports.system();
+    public RemoteFetch(PeerPorts ports, MetadataCache metadata, LocalLeaders led, FetchSettings settings) {
+        ActorSystem<?> system = ports.system();
+        this.watch = new LeaderWatch(metadata, led, system.executionContext());
         this.led = led;
         this.here = new LocalFetch(system, led, settings);
         // what the other one lets out is for it to bound: a client there is given the same
@@ -69,25 +71,53 @@ public final class RemoteFetch implements Fetch {
         return whileItLeads(part, part.node().fetchStream(part.request()));
     }
 
+    /** If the leader is replaced before it answers, the request goes to the new leaders with the rest of its wait. */
     private CompletionStage<FetchResponse> once(Part part, FetchRequest request) {
-        if (part.leader() == null) return part.node().fetch(request);
-        return whileItLeads(part, Source.completionStage(part.node().fetch(request)))
-                .runWith(Sink.head(), system);
+        NodeImage leader = part.leader();
+        if (leader == null) return part.node().fetch(request);
+        long startMillis = SteadyTime.millis();
+        CompletableFuture<FetchResponse> answer = new CompletableFuture<>();
+        CompletableFuture<Void> replaced = watch.whenReplaced(leader, partitions(part));
+        replaced.thenCompose(now -> {
+                    long leftMillis =
+                            Integer.toUnsignedLong(request.getMaxWaitMs()) - (SteadyTime.millis() - startMillis);
+                    return fetch(request.toBuilder()
+                            .setOnlyHere(false)
+                            .setMaxWaitMs((int) Math.max(0, leftMillis))
+                            .build());
+                })
+                .whenComplete((response, failure) -> {
+                    if (!replaced.isCancelled()) complete(answer, response, failure);
+                });
+        part.node().fetch(request).whenComplete((response, failure) -> {
+            if (replaced.cancel(false)) complete(answer, response, failure);
+        });
+        return answer;
     }
 
-    /** A node that has stopped without a word, as by a loss of power, never says that another one leads by now. */
+    private static void complete(
+            CompletableFuture<FetchResponse> answer, @Nullable FetchResponse response, @Nullable Throwable failure) {
+        if (failure == null) answer.complete(response);
+        else answer.completeExceptionally(failure);
+    }
+
+    /** Fails the stream when its leader is replaced, as a leader that is alive does itself. The reader knows where to resume. */
     private Source<FetchResponse, NotUsed> whileItLeads(Part part, Source<FetchResponse, NotUsed> answers) {
         NodeImage leader = part.leader();
         if (leader == null) return answers;
-        Source<FetchResponse, ?> ended = Source.tick(LOOK_EVERY, LOOK_EVERY, part.request())
-                .mapConcat(request -> {
-                    if (request.getPartitionsList().stream().anyMatch(each -> led.isLedBy(leader, partition(each))))
-                        return List.of();
-                    throw new RefusedException(
-                            ErrorCode.LEADER_NOT_AVAILABLE,
-                            "node " + leader.id() + " does not lead it any more; retry");
-                });
-        return answers.merge(ended, true);
+        return answers.viaMat(KillSwitches.single(), Keep.right()).watchTermination((stream, ended) -> {
+            CompletableFuture<Void> replaced = watch.whenReplaced(leader, partitions(part));
+            replaced.thenRun(() -> stream.abort(new RefusedException(
+                    ErrorCode.LEADER_NOT_AVAILABLE, "node " + leader.id() + " does not lead it any more; retry")));
+            ended.whenComplete((done, failure) -> replaced.cancel(false));
+            return NotUsed.getInstance();
+        });
+    }
+
+    private static List<TopicPartition> partitions(Part part) {
+        return part.request().getPartitionsList().stream()
+                .map(RemoteFetch::partition)
+                .toList();
     }
 
     private static TopicPartition partition(PartitionFetch fetch) {

@@ -53,7 +53,9 @@ final class ForwardedBatches {
         number = given;
     }
 
+    /** None if the request was abandoned while it waited in its link. */
     List<BatchesPart> parts() {
+        if (answer.isDone()) return List.of();
         ByteBuffer batches = plan.batchesOf(partition.partition());
         List<BatchesPart> parts = new ArrayList<>();
         for (int at = 0; at < batches.limit(); at += partBytesMax) {

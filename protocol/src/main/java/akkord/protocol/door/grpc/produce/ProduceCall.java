@@ -9,6 +9,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.grpc.service.GrpcStatuses;
+import akkord.protocol.door.grpc.service.LeaderWatch;
 import akkord.protocol.door.grpc.service.LocalLeaders;
 import akkord.protocol.door.grpc.service.TopicConfigs;
 import akkord.protocol.door.grpc.topic.TopicCreation;
@@ -48,6 +49,9 @@ public final class ProduceCall {
     /** Mostly this node has some; else a controller must be there. */
     private static final Duration ID_WITHIN = Duration.ofSeconds(1);
 
+    /** For this node's metadata to become as new as the metadata that a transaction began with. */
+    private static final Duration IMAGE_WITHIN = Duration.ofSeconds(5);
+
     private final ProduceSettings settings;
     private final TopicCreation creation;
     private final TopicConfigs configs;
@@ -59,13 +63,15 @@ public final class ProduceCall {
     private final MetadataCache metadata;
     private final ProducerIds ids;
     private final KeylessTurns turns = new KeylessTurns();
+    private final SharedProducer shared = new SharedProducer(this::producer);
 
     public ProduceCall(ActorSystem<?> system, ProduceContext context) {
         this.settings = context.settings();
         this.creation = context.creation();
         this.configs = context.configs();
         this.led = context.leaders();
-        this.elsewhere = new RemoteProduce(context.peers(), settings);
+        this.elsewhere = new RemoteProduce(
+                context.peers(), new LeaderWatch(context.metadata(), led, system.executionContext()), settings);
         this.answering = system.executionContext();
         this.numbered = new NumberedAppends(
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
@@ -77,7 +83,32 @@ public final class ProduceCall {
 
     /** Fails with a {@link RefusedException} when every part of the request was refused. */
     public CompletionStage<ProduceResponse> produce(ProduceRequest request) {
-        return start(request, begin(), null).thenCompose(answer -> answer);
+        return start(request, begin(), this::appendSingle).thenCompose(answer -> answer);
+    }
+
+    /** How a call writes a request with acks=all outside of transactions. See {@link StreamProducer#append}. */
+    private interface Appender {
+        CompletableFuture<AppendResult> append(
+                TopicPartition to,
+                ByteBuffer batches,
+                long deadlineMillis,
+                Supplier<CompletableFuture<AppendResult>> attempt);
+    }
+
+    /** A single request is numbered only if it is forwarded, so that it can follow the leader. */
+    private CompletableFuture<AppendResult> appendSingle(
+            TopicPartition to,
+            ByteBuffer batches,
+            long deadlineMillis,
+            Supplier<CompletableFuture<AppendResult>> attempt) {
+        if (led.elsewhere(to) == null) return attempt.get();
+        return shared.get()
+                .thenCompose(producer -> appender(producer).append(to, batches, deadlineMillis, attempt))
+                .toCompletableFuture();
+    }
+
+    private static Appender appender(@Nullable StreamProducer producer) {
+        return producer == null ? (to, batches, deadlineMillis, attempt) -> attempt.get() : producer::append;
     }
 
     /** A call that writes, for {@link #start}. */
@@ -107,14 +138,29 @@ public final class ProduceCall {
      */
     CompletionStage<CompletionStage<ProduceResponse>> start(
             ProduceRequest request, WritingCall call, @Nullable StreamProducer producer) {
+        return start(request, call, appender(producer));
+    }
+
+    private CompletionStage<CompletionStage<ProduceResponse>> start(
+            ProduceRequest request, WritingCall call, Appender appender) {
         try {
             Acks acks = check(request);
-            String name = request.getTopic();
-            return (request.getExistingTopic() ? creation.existing(name) : creation.existingOrNew(name))
-                    .thenApply(topic -> append(topic, request, acks, call, producer));
+            return topic(request).thenApply(topic -> append(topic, request, acks, call, appender));
         } catch (RefusedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
+    }
+
+    /** A transaction spreads records by the metadata that it began with, so an older image must catch up first. */
+    private CompletionStage<TopicImage> topic(ProduceRequest request) {
+        String name = request.getTopic();
+        Supplier<CompletionStage<TopicImage>> topic =
+                () -> request.getExistingTopic() ? creation.existing(name) : creation.existingOrNew(name);
+        if (!request.hasTransaction()) return topic.get();
+        long version = TransactionPosition.of(request.getTransaction()).imageVersion();
+        if (metadata.image().version() >= version) return topic.get();
+        return metadata.await(image -> image.version() >= version, IMAGE_WITHIN)
+                .thenComposeAsync(image -> topic.get(), answering);
     }
 
     private static Acks check(ProduceRequest request) {
@@ -144,7 +190,7 @@ public final class ProduceCall {
     }
 
     private CompletionStage<ProduceResponse> append(
-            TopicImage topic, ProduceRequest request, Acks acks, WritingCall call, @Nullable StreamProducer producer) {
+            TopicImage topic, ProduceRequest request, Acks acks, WritingCall call, Appender appender) {
         TransactionPosition position =
                 request.hasTransaction() ? call.positions().next(request.getTransaction()) : null;
         int partitions = position == null ? topic.partitions().size() : position.partitions(topic);
@@ -172,8 +218,7 @@ public final class ProduceCall {
             CompletableFuture<AppendResult> result;
             if (acks != Acks.ALL || request.getOnlyHere()) result = write.get();
             else if (position != null) result = call.appends().append(partition, deadlineMillis, write);
-            else if (producer != null) result = producer.append(partition, batches, deadlineMillis, write);
-            else result = write.get();
+            else result = appender.append(partition, batches, deadlineMillis, write);
             results.put(number, result);
         });
         return CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))

@@ -5,12 +5,14 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.door.grpc.service.GrpcStatuses;
+import akkord.protocol.door.grpc.service.LeaderWatch;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.AppendResult.NotAppended;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,25 +27,30 @@ final class RemoteProduce {
     private static final int PART_BYTES_MAX = 256 << 10;
 
     private final PeerPorts peers;
+    private final LeaderWatch leaders;
     private final int waitingMax;
     private final int partBytesMax;
     private final Duration slack;
     private final Map<Integer, PeerLink> links = new HashMap<>();
 
-    RemoteProduce(PeerPorts peers, ProduceSettings settings) {
+    RemoteProduce(PeerPorts peers, LeaderWatch leaders, ProduceSettings settings) {
+        this.leaders = leaders;
         this.peers = peers;
         this.waitingMax = settings.waitingMax();
         this.slack = settings.answerSlack();
         this.partBytesMax = Math.min(PART_BYTES_MAX, Math.max(1, settings.messageBytesMax() / 2));
     }
 
-    /** The part of {@code request} that goes to {@code partition}, led by {@code leader}. Never fails. */
+    /** The part of {@code request} that goes to {@code partition}, led by {@code leader}. Never fails. Ends with LEADER_NOT_AVAILABLE when that node is replaced as the leader before it answers. */
     CompletableFuture<AppendResult> produce(
             NodeImage leader, ProduceRequest request, ProducePlan plan, int partition, Duration atMost) {
         ForwardedBatches passed = new ForwardedBatches(request, plan, partition, partBytesMax);
         // later than its client is told, only so that it does not take room for ever
         long millis = atMost.plus(slack).toMillis();
         CompletableFuture<AppendResult> answer = passed.answer().orTimeout(millis, TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> replaced = leaders.whenReplaced(leader, List.of(passed.partition()));
+        replaced.thenRun(() -> passed.fail(new IllegalStateException("it no longer leads the partition")));
+        answer.whenComplete((result, failure) -> replaced.cancel(false));
         link(leader).send(passed);
         return answer.exceptionally(lost -> new NotAppended(refusal(leader, passed, GrpcStatuses.cause(lost))));
     }

@@ -65,6 +65,11 @@ final class StreamProducer {
         return exhausted;
     }
 
+    /** The number of partitions that it has written to, and keeps state for. */
+    int partitionCount() {
+        return cores.size();
+    }
+
     /** Attempts start under the lock, which keeps their order. Callbacks run after it, because they may call this class again. */
     private void handle(ProducerCore<Write> core, Supplier<List<ProducerEffect<Write>>> event) {
         List<Runnable> callbacks = new ArrayList<>(1);

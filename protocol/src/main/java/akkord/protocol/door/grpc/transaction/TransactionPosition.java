@@ -7,6 +7,8 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.TopicInTransaction;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.protocol.grpc.v1.TransactionState;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -23,13 +25,14 @@ import java.util.Map;
  */
 public record TransactionPosition(String transactionalId, TransactionState state) {
 
-    /** Nothing is written yet. */
-    public static TransactionPosition begun(String transactionalId, long producerId, short epoch) {
+    /** Nothing is written yet. @param image fixes the partition counts for the whole transaction */
+    public static TransactionPosition begun(String transactionalId, long producerId, short epoch, MetadataImage image) {
         return new TransactionPosition(
                 transactionalId,
                 TransactionState.newBuilder()
                         .setProducerId(producerId)
                         .setEpoch(epoch)
+                        .setImageVersion(image.allows(Feature.PARTITION_HISTORY) ? image.version() : 0)
                         .build());
     }
 
@@ -70,10 +73,19 @@ public record TransactionPosition(String transactionalId, TransactionState state
         return (short) state.getEpoch();
     }
 
-    /** Over how many partitions records are spread: as many as there were at first. */
+    /** The version of the metadata that the transaction began with; 0 if it has none. */
+    public long imageVersion() {
+        return state.getImageVersion();
+    }
+
+    /**
+     * Over how many partitions records are spread: as many as the topic had when the transaction began. The count must not depend on
+     * the time of the first write, because a client that has lost the response to that write retries it with the same position.
+     */
     public int partitions(TopicImage topic) {
         int known = place(topic);
-        return known < 0 ? topic.partitions().size() : state.getTopics(known).getPartitions();
+        if (known >= 0) return state.getTopics(known).getPartitions();
+        return imageVersion() == 0 ? topic.partitions().size() : topic.partitionCountAt(imageVersion());
     }
 
     /** Where this request's records without a key go: to one partition after the other. */
@@ -102,7 +114,7 @@ public record TransactionPosition(String transactionalId, TransactionState state
                 ? TopicInTransaction.newBuilder()
                         .setName(topic.name())
                         .setId(bytes(topic.id()))
-                        .setPartitions(count)
+                        .setPartitions(partitions(topic))
                 : state.getTopics(known).toBuilder();
         List<Integer> next = new ArrayList<>(written.getNextSequenceList());
         int highest = Collections.max(batches.keySet());

@@ -65,7 +65,11 @@ public final class TransactionsService implements Transactions {
                 : Integer.toUnsignedLong(in.getTimeoutMs());
         return fence(id, (int) Math.min(Integer.MAX_VALUE, timeoutMillis))
                 .thenApply(given -> BeginTransactionResponse.newBuilder()
-                        .setTransaction(TransactionPosition.begun(id, given.producerId(), given.epoch())
+                        .setTransaction(TransactionPosition.begun(
+                                        id,
+                                        given.producerId(),
+                                        given.epoch(),
+                                        context.metadata().image())
                                 .toMessage())
                         .build());
     }
@@ -171,7 +175,10 @@ public final class TransactionsService implements Transactions {
                 .<TransactionReply.Ended>ask(
                         id, TransactionReply.Ended::why, replyTo -> new TransactionCommand.End(end, replyTo))
                 .thenCompose(ended -> coordinators.readable(id).thenApply(done -> TransactionPosition.begun(
-                                id, ended.producerId(), ended.epoch())
+                                id,
+                                ended.producerId(),
+                                ended.epoch(),
+                                context.metadata().image())
                         .toMessage()));
     }
 
