@@ -22,6 +22,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DeadLetters.Copied;
 import akkord.protocol.share.OffsetRange;
@@ -100,8 +101,8 @@ class ShareKeeperTest {
     @Test
     void whatWasAcknowledgedIsStillSoAfterARestartAndTheRestIsForAnybody() {
         assertThat(acquire("a", 10).ranges()).containsExactly(new AcquiredRange(0, 9, (short) 1));
-        assertThat(acknowledge("a", 0, 6, AckBatch.ACCEPT)).isNull();
-        assertThat(acknowledge("a", 8, 8, AckBatch.RELEASE)).isNull();
+        assertThat(acknowledge("a", 0, 6, AckType.ACCEPT.id())).isNull();
+        assertThat(acknowledge("a", 8, 8, AckType.RELEASE.id())).isNull();
         restart();
         assertThat(acquire("b", 5).ranges())
                 .containsExactly(
@@ -124,7 +125,7 @@ class ShareKeeperTest {
     void anAcknowledgementThatCannotBeWrittenIsRefusedAndDoesNotCount() {
         acquire("a", 10);
         journal.failNextPersisted(STORED);
-        assertThat(acknowledge("a", 0, 9, AckBatch.ACCEPT).code()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(acknowledge("a", 0, 9, AckType.ACCEPT.id()).code()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         kit.createTestProbe().expectTerminated(keeper, PATIENCE);
         keeper = started();
         assertThat(acquire("b", 10).ranges()).containsExactly(new AcquiredRange(0, 9, (short) 1));
@@ -136,7 +137,7 @@ class ShareKeeperTest {
         acquire("a", count);
         TestProbe<Acknowledged> answers = kit.createTestProbe();
         for (int offset = 0; offset < count; offset++)
-            keeper.tell(acknowledgement("a", offset, offset, AckBatch.ACCEPT, answers.getRef()));
+            keeper.tell(acknowledgement("a", offset, offset, AckType.ACCEPT.id(), answers.getRef()));
         for (int offset = 0; offset < count; offset++)
             assertThat(answers.receiveMessage(PATIENCE).why()).isNull();
         assertThat(state().startOffset()).isEqualTo(count);
@@ -162,7 +163,7 @@ class ShareKeeperTest {
     @Test
     void whatIsGivenUpIsCopiedOnceAndNotAgainAfterARestart() {
         acquire("a", 3);
-        acknowledge("a", 1, 1, AckBatch.REJECT);
+        acknowledge("a", 1, 1, AckType.REJECT.id());
         slept.awaitAssert(
                 PATIENCE, () -> assertThat(journal.persistedInStorage(STORED)).contains(new ShareEvent.LettersDone(1)));
         restart();
@@ -174,7 +175,7 @@ class ShareKeeperTest {
     void whatCouldNotBeCopiedIsCopiedByTheNextKeeperWithoutBeingAsked() {
         topicIsThere = false;
         acquire("a", 3);
-        acknowledge("a", 0, 2, AckBatch.REJECT);
+        acknowledge("a", 0, 2, AckType.REJECT.id());
         slept.awaitAssert(PATIENCE, () -> assertThat(copied).isNotEmpty());
         slept.expectNoMessage(settings.passivateAfter().multipliedBy(3));
         kit.stop(keeper, PATIENCE);
@@ -190,7 +191,7 @@ class ShareKeeperTest {
     void whatCouldNotBeCopiedIsTriedAgain() {
         topicIsThere = false;
         acquire("a", 3);
-        acknowledge("a", 0, 2, AckBatch.REJECT);
+        acknowledge("a", 0, 2, AckType.REJECT.id());
         slept.awaitAssert(PATIENCE, () -> assertThat(copied).hasSizeGreaterThan(1));
         topicIsThere = true;
         slept.expectMessage(PATIENCE, "sleep");
@@ -204,7 +205,7 @@ class ShareKeeperTest {
     void whatIsGivenUpIsNotCopiedWhenThatCouldNotBeWritten() {
         acquire("a", 3);
         journal.failNextPersisted(STORED);
-        assertThat(acknowledge("a", 0, 2, AckBatch.REJECT).code()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(acknowledge("a", 0, 2, AckType.REJECT.id()).code()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         kit.createTestProbe().expectTerminated(keeper, PATIENCE);
         assertThat(copied).isEmpty();
     }
@@ -250,7 +251,7 @@ class ShareKeeperTest {
     void oneThatNobodyAsksSleepsWithLittleInTheJournalUnlessAMemberHasSomething() {
         acquire("a", 200);
         slept.expectNoMessage(settings.passivateAfter().multipliedBy(3));
-        for (int offset = 0; offset < 190; offset++) acknowledge("a", offset, offset, AckBatch.ACCEPT);
+        for (int offset = 0; offset < 190; offset++) acknowledge("a", offset, offset, AckType.ACCEPT.id());
         release("a");
         slept.expectMessage(PATIENCE, "sleep");
         slept.awaitAssert(PATIENCE, () -> {
@@ -262,7 +263,7 @@ class ShareKeeperTest {
         restart();
         assertThat(acquire("b", 11).ranges())
                 .containsExactly(new AcquiredRange(190, 199, (short) 2), new AcquiredRange(200, 200, (short) 1));
-        acknowledge("b", 190, 190, AckBatch.ACCEPT);
+        acknowledge("b", 190, 190, AckType.ACCEPT.id());
         assertThat(journal.persistedInStorage(STORED)).isNotEmpty();
         keeper.tell(new ShareCommand.Forget(kit.system().ignoreRef()));
         slept.awaitAssert(
@@ -280,7 +281,7 @@ class ShareKeeperTest {
     void theOrderToStopIsCarriedOutAfterWhatWasAskedBefore() {
         acquire("a", 10);
         TestProbe<Acknowledged> answer = kit.createTestProbe();
-        keeper.tell(acknowledgement("a", 0, 9, AckBatch.ACCEPT, answer.getRef()));
+        keeper.tell(acknowledgement("a", 0, 9, AckType.ACCEPT.id(), answer.getRef()));
         keeper.tell(ShareCommand.Stop.STOP);
         assertThat(answer.receiveMessage(PATIENCE).why()).isNull();
         kit.createTestProbe().expectTerminated(keeper, PATIENCE);
@@ -295,7 +296,7 @@ class ShareKeeperTest {
         kit.createTestProbe().expectTerminated(keeper, PATIENCE);
         keeper = started();
         assertThat(acquire("b", 1).ranges()).containsExactly(new AcquiredRange(10, 10, (short) 1));
-        assertThat(acknowledge("a", 0, 4, AckBatch.ACCEPT)).isNull();
+        assertThat(acknowledge("a", 0, 4, AckType.ACCEPT.id())).isNull();
         lockMillis = 300;
         keeper.tell(ShareCommand.Stop.STOP);
         kit.createTestProbe().expectTerminated(keeper, PATIENCE);

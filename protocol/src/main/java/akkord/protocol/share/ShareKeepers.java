@@ -75,29 +75,47 @@ public final class ShareKeepers {
     }
 
     public void giveBackAll(String memberId, ShareKey key, List<AcquiredRange> ranges) {
-        giveBack(
-                memberId,
-                key,
-                ranges.stream()
-                        .map(range -> new OffsetRange(range.firstOffset(), range.lastOffset()))
-                        .toList());
+        giveBack(memberId, key, offsets(ranges));
     }
 
     public void giveBack(String memberId, ShareKey key, List<OffsetRange> ranges) {
         if (!ranges.isEmpty()) shares.get().tell(key, new GiveBack(memberId, ranges));
     }
 
-    /** Nobody could ever acknowledge these, since no member is sent a record of them. */
-    public void skip(String memberId, ShareKey key, List<OffsetRange> gaps) {
+    /** Fails when no keeper has answered. @param batches count all or not at all */
+    public CompletionStage<Acknowledged> acknowledge(String memberId, ShareKey key, List<AckBatch> batches) {
+        return shares.get().ask(key, replyTo -> new Acknowledge(memberId, batches, replyTo));
+    }
+
+    /**
+     * Ends the locks on the offsets that the member is not sent, and so could never acknowledge. A gap that continues behind the
+     * acquired offsets is acquired and skipped in one step, whatever its length.
+     */
+    public void settle(String memberId, ShareKey key, AcquiredOffsets offsets) {
+        giveBack(memberId, key, offsets.unread());
+        skip(memberId, key, offsets.gaps());
+        OffsetRange ahead = offsets.gapAhead();
+        if (ahead != null)
+            acquireRest(memberId, key, ahead).whenComplete((acquired, failure) -> {
+                if (failure == null) skip(memberId, key, offsets(acquired.ranges()));
+                else LOG.debug("offsets {} of {} were not skipped", ahead, key, failure);
+            });
+    }
+
+    private void skip(String memberId, ShareKey key, List<OffsetRange> gaps) {
         if (gaps.isEmpty()) return;
         List<AckBatch> batches = gaps.stream()
-                .map(range -> new AckBatch(range.first(), range.last(), new byte[] {AckBatch.GAP}))
+                .map(range -> AckBatch.of(range.first(), range.last(), AckType.GAP))
                 .toList();
-        shares.get()
-                .<Acknowledged>ask(key, replyTo -> new Acknowledge(memberId, batches, replyTo))
-                .whenComplete((done, failure) -> {
-                    if (failure != null) LOG.debug("offsets {} of {} wait for their locks", gaps, key, failure);
-                });
+        acknowledge(memberId, key, batches).whenComplete((done, failure) -> {
+            if (failure != null) LOG.debug("offsets {} of {} wait for their locks", gaps, key, failure);
+        });
+    }
+
+    private static List<OffsetRange> offsets(List<AcquiredRange> ranges) {
+        return ranges.stream()
+                .map(range -> new OffsetRange(range.firstOffset(), range.lastOffset()))
+                .toList();
     }
 
     /** What it has is for others. Its locks time out otherwise: nothing is lost by that but time. */

@@ -19,6 +19,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareCommand;
 import akkord.protocol.share.ShareCommand.Acknowledge;
@@ -109,7 +110,7 @@ class ShareLinkTest {
     void eachSharePartitionHasAKeeperThatForgetsNothingWhenItMoves() {
         assertThat(acquire(KEY, "a")).containsExactly(new AcquiredRange(0, 9, (short) 1));
         assertThat(acquire(OTHER, "a")).containsExactly(new AcquiredRange(0, 9, (short) 1));
-        List<AckBatch> accepted = List.of(new AckBatch(0, 6, new byte[] {AckBatch.ACCEPT}));
+        List<AckBatch> accepted = List.of(new AckBatch(0, 6, new byte[] {AckType.ACCEPT.id()}));
         assertThat(this.<Acknowledged>ask(KEY, replyTo -> new Acknowledge("a", accepted, replyTo))
                         .why())
                 .isNull();

@@ -2,6 +2,8 @@ package akkord.actors.share.core;
 
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckRules;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.DeadLetter.Cause;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +26,12 @@ final class Acknowledgement {
     }
 
     /** What a member has said of offsets that follow each other. */
-    private record Said(long first, long last, byte type) {}
+    private record Said(long first, long last, AckType type) {}
 
     /** @return null when it counts */
     @Nullable
     Refusal acknowledge(String member, List<AckBatch> batches, long now) {
-        Refusal malformed = AckRules.problem(batches);
+        Refusal malformed = AckRules.WITH_RENEWALS.check(batches);
         if (malformed != null) return malformed;
         List<Said> said = new ArrayList<>();
         batches.forEach(batch -> split(batch, said));
@@ -40,7 +42,7 @@ final class Acknowledgement {
 
     private static void split(AckBatch batch, List<Said> to) {
         if (batch.types().length == 1) {
-            to.add(new Said(batch.first(), batch.last(), batch.types()[0]));
+            to.add(new Said(batch.first(), batch.last(), batch.typeOf(batch.first())));
             return;
         }
         long from = batch.first();
@@ -58,7 +60,7 @@ final class Acknowledgement {
             if (state.hasBegun() && each.last() < inFlight.start()) continue;
             if (!state.hasBegun() || each.last() >= inFlight.end())
                 return ShareRefusals.neverGiven(each.first(), each.last());
-            if (each.type() == AckBatch.RENEW && !limits.get().renews()) return ShareRefusals.noRenewals();
+            if (each.type() == AckType.RENEW && !limits.get().renews()) return ShareRefusals.noRenewals();
             for (Stretch stretch : inFlight.over(each.first(), each.last()))
                 if (!stretch.isHeldBy(member)) return ShareRefusals.notHeld(stretch);
         }
@@ -74,13 +76,11 @@ final class Acknowledgement {
 
     private void carryOut(Said said, Stretch stretch, long now, Changes changes) {
         switch (said.type()) {
-            case AckBatch.ACCEPT -> changes.done(stretch, Phase.ACKNOWLEDGED);
-            case AckBatch.GAP -> changes.done(stretch, Phase.ARCHIVED);
-            case AckBatch.REJECT -> changes.giveUp(stretch, Cause.REJECTED);
-            case AckBatch.RELEASE -> release.release(stretch, changes);
-            case AckBatch.RENEW ->
-                release.lock(stretch.lockedUntil(now + limits.get().lockMillis()));
-            default -> throw new IllegalStateException("the type " + said.type() + " was let through");
+            case ACCEPT -> changes.done(stretch, Phase.ACKNOWLEDGED);
+            case GAP -> changes.done(stretch, Phase.ARCHIVED);
+            case REJECT -> changes.giveUp(stretch, Cause.REJECTED);
+            case RELEASE -> release.release(stretch, changes);
+            case RENEW -> release.lock(stretch.lockedUntil(now + limits.get().lockMillis()));
         }
     }
 }

@@ -114,7 +114,7 @@ final class Acquisition {
 
     /** How many offsets may be given to somebody for the first time. */
     private long untouched(ReadableLog readable, ShareLimits at) {
-        long room = at.recordLocksMax() - (inFlight.end() - inFlight.start());
+        long room = at.recordLocksMax() - inFlight.locked();
         return Math.min(room, readable.end() - inFlight.end());
     }
 

@@ -20,9 +20,12 @@ final class InFlight {
     /** Below it nothing is available. */
     private long availableFrom;
 
+    /** How many offsets from the start to the end are archived. */
+    private long archived;
+
     /** Begins anew. */
     void clear(long startOffset) {
-        stretches.clear();
+        remove(stretches);
         start = startOffset;
         end = startOffset;
         availableFrom = startOffset;
@@ -36,6 +39,23 @@ final class InFlight {
     /** The first offset nobody was given. */
     long end() {
         return end;
+    }
+
+    /**
+     * The offsets that count against the limit of record locks. Archived ones do not: in a compacted log one open record would
+     * otherwise hold back the next, and they take no room, because neighbours are one stretch.
+     */
+    long locked() {
+        return end - start - archived;
+    }
+
+    private void remove(Map<Long, Stretch> some) {
+        for (Stretch each : some.values()) archived -= archived(each);
+        some.clear();
+    }
+
+    private static long archived(Stretch stretch) {
+        return stretch.phase() == Phase.ARCHIVED ? stretch.count() : 0;
     }
 
     Collection<Stretch> all() {
@@ -71,7 +91,8 @@ final class InFlight {
         Stretch part = stretch.within(start, stretch.last());
         cut(part.first());
         cut(part.last() + 1);
-        stretches.subMap(part.first(), true, part.last(), true).clear();
+        remove(stretches.subMap(part.first(), true, part.last(), true));
+        archived += archived(part);
         end = Math.max(end, part.last() + 1);
         if (part.phase() == Phase.AVAILABLE) availableFrom = Math.min(availableFrom, part.first());
         join(part);
@@ -102,7 +123,7 @@ final class InFlight {
     void startAt(long offset) {
         if (offset <= start) return;
         cut(offset);
-        stretches.headMap(offset, false).clear();
+        remove(stretches.headMap(offset, false));
         start = offset;
         end = Math.max(end, offset);
     }
@@ -112,6 +133,7 @@ final class InFlight {
         Map.Entry<Long, Stretch> first = stretches.firstEntry();
         while (first != null && first.getValue().phase().isDone()) {
             stretches.remove(first.getKey());
+            archived -= archived(first.getValue());
             start = first.getValue().last() + 1;
             first = stretches.firstEntry();
         }

@@ -109,15 +109,18 @@ final class ShareState {
         return new State(
                 inFlight.start(),
                 inFlight.end(),
-                count(Phase.ACKNOWLEDGED) + count(Phase.ARCHIVED),
+                count(Phase.ACKNOWLEDGED, Phase.ARCHIVED),
                 count(Phase.ACQUIRED),
                 count(Phase.AVAILABLE));
     }
 
-    private int count(Phase phase) {
-        return Math.toIntExact(inFlight.all().stream()
-                .filter(each -> each.phase() == phase)
+    /** At most Integer.MAX_VALUE: the gaps of a compacted log can be longer. */
+    private int count(Phase... phases) {
+        List<Phase> counted = List.of(phases);
+        long offsets = inFlight.all().stream()
+                .filter(each -> counted.contains(each.phase()))
                 .mapToLong(Stretch::count)
-                .sum());
+                .sum();
+        return (int) Math.min(Integer.MAX_VALUE, offsets);
     }
 }

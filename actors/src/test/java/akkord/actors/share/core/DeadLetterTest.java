@@ -4,7 +4,7 @@ import static akkord.protocol.share.DeadLetter.Cause.DELIVERED_TOO_OFTEN;
 import static akkord.protocol.share.DeadLetter.Cause.REJECTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.DeadLetter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /** What is given up stays due until its dead letter is in the topic, whatever happens on the way. */
 class DeadLetterTest {
 
-    private static final int REJECT = AckBatch.REJECT;
-    private static final int ACCEPT = AckBatch.ACCEPT;
+    private static final byte REJECT = AckType.REJECT.id();
+    private static final byte ACCEPT = AckType.ACCEPT.id();
 
     private final ShareHand share = new ShareHand();
 

@@ -5,6 +5,7 @@ import static akkord.protocol.domain.ErrorCode.INVALID_REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareCommand.Acquire;
@@ -15,11 +16,11 @@ import org.junit.jupiter.api.Test;
 
 class ShareCoreTest {
 
-    private static final int GAP = AckBatch.GAP;
-    private static final int ACCEPT = AckBatch.ACCEPT;
-    private static final int RELEASE = AckBatch.RELEASE;
-    private static final int REJECT = AckBatch.REJECT;
-    private static final int RENEW = AckBatch.RENEW;
+    private static final byte GAP = AckType.GAP.id();
+    private static final byte ACCEPT = AckType.ACCEPT.id();
+    private static final byte RELEASE = AckType.RELEASE.id();
+    private static final byte REJECT = AckType.REJECT.id();
+    private static final byte RENEW = AckType.RENEW.id();
 
     private final ShareHand share = new ShareHand();
 
@@ -189,6 +190,21 @@ class ShareCoreTest {
         assertThat(share.acquire("b", 50)).as("the first is still open").isEmpty();
         share.acknowledge("a", 0, 0, ACCEPT);
         assertThat(share.acquire("b", 50)).isEqualTo("20..39 x1");
+    }
+
+    @Test
+    void gapsDoNotCountAgainstTheLimitOfLocks() {
+        long far = 3_000_000_000L;
+        share.log = new ReadableLog(0, far + 1_000, 0);
+        share.acquire("a", 100);
+        share.acquireRest("a", 100, far - 1);
+        share.acknowledge("a", 1, far - 1, GAP);
+        assertThat(share.acquire("b", 200)).isEqualTo(far + ".." + (far + 98) + " x1");
+        assertThat(share.state().done()).isEqualTo(Integer.MAX_VALUE);
+        share.failOver();
+        assertThat(share.acquire("b", 200)).isEqualTo("0..0 x1, " + far + ".." + (far + 98) + " x1");
+        share.acknowledge("b", 0, 0, ACCEPT);
+        assertThat(share.acquire("b", 200)).isEqualTo((far + 99) + ".." + (far + 99) + " x1");
     }
 
     @Test

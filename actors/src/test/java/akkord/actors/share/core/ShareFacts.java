@@ -1,6 +1,7 @@
 package akkord.actors.share.core;
 
 import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.OffsetRange;
 import akkord.protocol.share.ShareReply.Acquired;
@@ -134,15 +135,15 @@ final class ShareFacts {
                 said(offset, batch.typeOf(offset), now);
     }
 
-    private void said(long offset, byte type, long now) {
-        if (type == AckBatch.RENEW) {
+    private void said(long offset, AckType type, long now) {
+        if (type == AckType.RENEW) {
             held.computeIfPresent(offset, (at, by) -> new Held(by.member(), now + limits.lockMillis()));
             return;
         }
         held.remove(offset);
-        if (type == AckBatch.RELEASE) freed(offset);
+        if (type == AckType.RELEASE) freed(offset);
         else done.set((int) offset);
-        if (type == AckBatch.REJECT) owed.set((int) offset);
+        if (type == AckType.REJECT) owed.set((int) offset);
     }
 
     /** It was delivered in vain: once too often? */
@@ -157,7 +158,7 @@ final class ShareFacts {
     void answered(List<AckBatch> batches) {
         for (AckBatch batch : batches)
             for (long offset = batch.first(); offset <= batch.last(); offset++)
-                if (batch.typeOf(offset) == AckBatch.ACCEPT && done.get((int) offset))
+                if (batch.typeOf(offset) == AckType.ACCEPT && done.get((int) offset))
                     answeredAccepted.set((int) offset);
     }
 
@@ -252,7 +253,9 @@ final class ShareFacts {
             require(offset < logStart || done.get((int) offset), offset + " was passed over");
         start = snapshot.startOffset();
         long from = start;
+        long archived = 0;
         for (StoredStretch each : snapshot.stretches()) {
+            if (each.phase() == Phase.ARCHIVED) archived += each.last() - each.first() + 1;
             require(each.first() == from && each.last() >= from, "a gap before " + each);
             require(
                     each.phase().isDone() || each.deliveries() < limits.deliveriesMax(),
@@ -261,7 +264,7 @@ final class ShareFacts {
             for (long offset = each.first(); offset <= each.last(); offset++)
                 require(each.phase().isDone() == done.get((int) offset), offset + " is not " + each);
         }
-        require(from - start <= limits.recordLocksMax(), start + " to " + from + " is more than the limit");
+        require(from - start - archived <= limits.recordLocksMax(), start + " to " + from + " is more than the limit");
         long at = start;
         held.forEach((offset, by) -> require(
                 offset < at || by.untilMillis() >= nextDeadlineMillis, "nobody looks after " + offset + " " + by));

@@ -1,6 +1,7 @@
 package akkord.actors.share.core;
 
 import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.OffsetRange;
 import akkord.protocol.share.ShareReply.Acquired;
 import akkord.protocol.share.ShareReply.AcquiredRange;
@@ -105,18 +106,18 @@ final class SimulatedReader {
         AckBatch batch = new AckBatch(first, last, types);
         for (long offset = first; offset <= last; offset++) {
             open.remove(offset);
-            if (batch.typeOf(offset) != AckBatch.RENEW) has.remove(offset);
+            if (batch.typeOf(offset) != AckType.RENEW) has.remove(offset);
         }
         return batch;
     }
 
     private byte type() {
-        if (good) return AckBatch.ACCEPT;
+        if (good) return AckType.ACCEPT.id();
         int dice = random.nextInt(20);
-        if (dice < 10) return AckBatch.ACCEPT;
-        if (dice < 16) return AckBatch.RELEASE;
-        if (dice < 17) return AckBatch.GAP;
-        return dice < 18 ? AckBatch.RENEW : AckBatch.REJECT;
+        if (dice < 10) return AckType.ACCEPT.id();
+        if (dice < 16) return AckType.RELEASE.id();
+        if (dice < 17) return AckType.GAP.id();
+        return dice < 18 ? AckType.RENEW.id() : AckType.REJECT.id();
     }
 
     private void sayAgainOrNonsense() {

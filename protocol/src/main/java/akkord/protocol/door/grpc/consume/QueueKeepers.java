@@ -2,7 +2,7 @@ package akkord.protocol.door.grpc.consume;
 
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.Start;
-import akkord.protocol.share.OffsetRange;
+import akkord.protocol.share.AcquiredOffsets;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareKeepers;
 import akkord.protocol.share.ShareKey;
@@ -52,12 +52,8 @@ final class QueueKeepers {
         keepers.giveBackAll(memberId, key, ranges);
     }
 
-    void giveBack(ShareKey key, List<OffsetRange> ranges) {
-        keepers.giveBack(memberId, key, ranges);
-    }
-
-    void skip(ShareKey key, List<OffsetRange> gaps) {
-        keepers.skip(memberId, key, gaps);
+    void settle(ShareKey key, AcquiredOffsets offsets) {
+        keepers.settle(memberId, key, offsets);
     }
 
     void releaseAll(ShareKey key) {

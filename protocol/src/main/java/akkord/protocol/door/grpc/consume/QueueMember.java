@@ -17,7 +17,9 @@ import akkord.protocol.door.grpc.consume.MemberMessage.StreamEnd;
 import akkord.protocol.group.GroupReply.ConsumerHeartbeatSeen;
 import akkord.protocol.grpc.v1.AcknowledgeRecords;
 import akkord.protocol.grpc.v1.JoinConsumers;
+import akkord.protocol.share.ShareKeepers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +57,8 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         this.given = new UnacknowledgedRecords(context.settings().queueRecords(join.getMaxRecords()));
         this.reading = new QueueReading(
                 context, join, membership.memberId(), here, this::onDelivered, run -> later(REST, run));
-        this.acknowledging = new QueueAcknowledgements(context.shares(), membership.memberId(), reading, given);
+        this.acknowledging = new QueueAcknowledgements(
+                new ShareKeepers(context::groups, context::shares), membership.memberId(), reading, given);
     }
 
     /** Goes on with a stream whose first message is {@code join}. */
@@ -129,7 +132,9 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
                 .acknowledge(said, here)
                 .whenCompleteAsync(
                         (refusal, failure) -> {
-                            answers.committed(refusal == null ? QueueAcknowledgements.UNANSWERED : refusal);
+                            Optional<Refusal> why =
+                                    failure == null ? refusal : Optional.of(QueueAcknowledgements.UNANSWERED);
+                            answers.committed(why.map(Refusal::message).orElse(""));
                             taken();
                         },
                         here);

@@ -215,10 +215,9 @@ final class QueueReading {
         }
         unreadable.isReadable(partition.name);
         AcquiredRecords got = AcquiredRecords.of(acquired.ranges(), read);
-        keepers.giveBack(partition.key, got.tooMuch());
-        keepers.skip(partition.key, got.gaps());
+        keepers.settle(partition.key, got.offsets());
         partition.read(read, fetch.readable(read));
-        boolean further = !got.records().isEmpty() || !got.gaps().isEmpty();
+        boolean further = !got.records().isEmpty() || !got.offsets().gaps().isEmpty();
         if (further) again(partition);
         else waits.rest(partition);
         if (!got.records().isEmpty())

@@ -3,33 +3,25 @@ package akkord.protocol.door.kafka.share;
 import akkord.protocol.partition.AbortedBatches;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
+import akkord.protocol.share.AcquiredOffsets;
 import akkord.protocol.share.OffsetRange;
 import akkord.protocol.share.ShareReply.AcquiredRange;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches with the records that were acquired, and what else has become of these.
+ * The batches that hold the acquired records. Offsets that compaction has emptied inside a batch count as delivered: the client
+ * acknowledges them as gaps.
  *
- * @param slice null when there is none of them in it
- * @param ranges what is delivered
- * @param tooMuch what does not fit: for others, as if it had not been acquired
- * @param missing there is nothing for anybody at these offsets, and never will be: compacted away, aborted, or the end of a
- *     transaction
- * @param through the last offset of the last batch delivered: there may be more in it than was acquired
+ * @param slice null if no offset is delivered
+ * @param through the last offset of the slice's last batch, which may hold more than was acquired
  */
-record AcquiredSlice(
-        @Nullable LogSlice slice,
-        List<AcquiredRange> ranges,
-        List<OffsetRange> tooMuch,
-        List<OffsetRange> missing,
-        long through) {
+record AcquiredSlice(@Nullable LogSlice slice, AcquiredOffsets offsets, long through) {
 
     /**
      * @param ranges in the order of their offsets, at least one
-     * @param below what can be read
+     * @param below the first offset that cannot be read
      * @param bytesMax bounds the slice, but for one batch if {@code atLeastOneBatch}
      * @param committed whether records of aborted transactions are left out
      */
@@ -45,74 +37,49 @@ record AcquiredSlice(
         LogSlice slice = log.read(first, below, bytesMax, atLeastOneBatch);
         try {
             AbortedBatches aborted = committed ? new AbortedBatches(log, Math.min(below, slice.endOffset())) : null;
-            return cut(slice, ranges, first, aborted);
+            // compaction may leave no batch up to the end
+            boolean isEmptyToEnd = slice.length() == 0 && atLeastOneBatch && !slice.isCutShort();
+            return cut(slice, ranges, isEmptyToEnd ? below : first, below, aborted);
         } catch (IOException | RuntimeException fault) {
             slice.close();
             throw fault;
         }
     }
 
-    /** What else the last batch holds, if anything. */
+    /** The offsets of the last batch behind the delivered ones, if there are any. */
     @Nullable
     OffsetRange rest() {
-        if (ranges.isEmpty()) return null;
-        long last = ranges.get(ranges.size() - 1).lastOffset();
+        List<AcquiredRange> delivered = offsets.delivered();
+        if (delivered.isEmpty()) return null;
+        long last = delivered.get(delivered.size() - 1).lastOffset();
         return last < through ? new OffsetRange(last + 1, through) : null;
     }
 
+    /** If the acquired offsets end in a gap, it walks on to the next record, so that the whole gap is skipped at once. */
     private static AcquiredSlice cut(
-            LogSlice slice, List<AcquiredRange> ranges, long first, @Nullable AbortedBatches aborted)
+            LogSlice slice, List<AcquiredRange> ranges, long emptyBelow, long below, @Nullable AbortedBatches aborted)
             throws IOException {
         long last = ranges.get(ranges.size() - 1).lastOffset();
         SliceBatches batches = new SliceBatches(slice);
-        List<OffsetRange> nobodys = new ArrayList<>(0);
+        AcquiredOffsets.Found found = new AcquiredOffsets.Found();
         int length = 0;
-        long seen = first - 1;
-        long through = seen;
-        boolean beyond = false;
-        while (seen < last && !beyond && batches.next()) {
-            beyond = batches.base() > last;
-            if (beyond) break;
-            seen = batches.last();
-            if (batches.isNobodys(aborted)) {
-                nobodys.add(new OffsetRange(batches.base(), seen));
-            } else {
-                length = batches.end();
-                through = seen;
+        long readEnd = emptyBelow;
+        long through = -1;
+        while (through < last && batches.next()) {
+            boolean hasRecords = batches.hasRecords(aborted);
+            if (hasRecords && batches.base() > last) {
+                readEnd = batches.base();
+                break;
             }
+            readEnd = batches.last() + 1;
+            if (!hasRecords) continue;
+            found.add(batches.base(), batches.last());
+            length = batches.end();
+            through = batches.last();
         }
-        Parts parts = new Parts(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        for (AcquiredRange range : ranges) parts.add(range, seen, beyond, nobodys);
-        if (length == 0) slice.close();
-        return new AcquiredSlice(
-                length == 0 ? null : CutSlice.of(slice, length),
-                parts.delivered,
-                parts.tooMuch,
-                parts.missing,
-                through);
-    }
-
-    /** What becomes of the offsets that were acquired. */
-    private record Parts(List<AcquiredRange> delivered, List<OffsetRange> tooMuch, List<OffsetRange> missing) {
-
-        /** @param seen the last offset that was looked at @param beyond whether there is none up to the end of the range */
-        void add(AcquiredRange range, long seen, boolean beyond, List<OffsetRange> nobodys) {
-            long next = range.firstOffset();
-            long last = Math.min(range.lastOffset(), seen);
-            for (OffsetRange nobodysOwn : nobodys) {
-                if (nobodysOwn.last() < next || nobodysOwn.first() > last) continue;
-                deliver(range, next, nobodysOwn.first() - 1);
-                long end = Math.min(last, nobodysOwn.last());
-                missing.add(new OffsetRange(Math.max(next, nobodysOwn.first()), end));
-                next = end + 1;
-            }
-            deliver(range, next, last);
-            long from = Math.max(range.firstOffset(), seen + 1);
-            if (from <= range.lastOffset()) (beyond ? missing : tooMuch).add(new OffsetRange(from, range.lastOffset()));
-        }
-
-        private void deliver(AcquiredRange range, long first, long last) {
-            if (first <= last) delivered.add(new AcquiredRange(first, last, range.deliveryCount()));
-        }
+        AcquiredOffsets offsets = AcquiredOffsets.of(ranges, found.ranges(), Math.min(readEnd, below));
+        if (!offsets.delivered().isEmpty()) return new AcquiredSlice(CutSlice.of(slice, length), offsets, through);
+        slice.close();
+        return new AcquiredSlice(null, offsets, through);
     }
 }

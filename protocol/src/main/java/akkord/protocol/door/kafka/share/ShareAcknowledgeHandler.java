@@ -60,7 +60,7 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
                 .acknowledge(
                         session.member(),
                         batches(request),
-                        AckRules.of(call.version(), request.isRenewAck()),
+                        ShareAcknowledging.rules(request.isRenewAck()),
                         call::mayUse)
                 .thenAccept(outcomes -> {
                     if (ends) door.endings().end(session);
@@ -80,8 +80,8 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
                 List<AckBatch> named = new ArrayList<>();
                 partition
                         .acknowledgementBatches()
-                        .forEach(batch -> named.add(new AckBatch(
-                                batch.firstOffset(), batch.lastOffset(), AckRules.types(batch.acknowledgeTypes()))));
+                        .forEach(batch -> named.add(ShareAcknowledging.batch(
+                                batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes())));
                 batches.put(PartitionKey.of(topic.topicId(), partition.partitionIndex()), named);
             }
         return batches;

@@ -5,9 +5,10 @@ import akkord.protocol.door.kafka.handler.Failures;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.door.kafka.handler.PartitionKey;
 import akkord.protocol.share.AckBatch;
-import akkord.protocol.share.ShareCommand.Acknowledge;
+import akkord.protocol.share.AckRules;
+import akkord.protocol.share.ShareKeepers;
 import akkord.protocol.share.ShareKey;
-import akkord.protocol.share.ShareReply.Acknowledged;
+import com.google.common.primitives.Bytes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ final class ShareAcknowledging {
     private static final Logger LOG = LoggerFactory.getLogger(ShareAcknowledging.class);
 
     private final Leaders leaders;
-    private final ShareContext context;
+    private final ShareKeepers keepers;
 
     /** @param message null where all is well */
     record Outcome(Errors error, @Nullable String message) {
@@ -37,9 +38,18 @@ final class ShareAcknowledging {
         }
     }
 
-    ShareAcknowledging(Leaders leaders, ShareContext context) {
+    ShareAcknowledging(Leaders leaders, ShareKeepers keepers) {
         this.leaders = leaders;
-        this.context = context;
+        this.keepers = keepers;
+    }
+
+    /** @param renews the request's flag for renewals (KIP-1222), which is false in versions without it */
+    static AckRules rules(boolean renews) {
+        return renews ? AckRules.WITH_RENEWALS : AckRules.WITHOUT_RENEWALS;
+    }
+
+    static AckBatch batch(long first, long last, List<Byte> types) {
+        return new AckBatch(first, last, Bytes.toArray(types));
     }
 
     /**
@@ -61,12 +71,13 @@ final class ShareAcknowledging {
 
     private CompletableFuture<Outcome> acknowledge(
             ShareMember member, PartitionKey key, List<AckBatch> batches, AckRules rules, Predicate<String> readable) {
-        Errors problem = rules.allow(batches) ? problem(key, readable) : Errors.INVALID_REQUEST;
+        Refusal malformed = rules.check(batches);
+        if (malformed != null) return CompletableFuture.completedFuture(outcome(malformed));
+        Errors problem = problem(key, readable);
         if (problem != Errors.NONE) return CompletableFuture.completedFuture(Outcome.refused(problem));
         if (batches.isEmpty()) return CompletableFuture.completedFuture(Outcome.DONE);
         ShareKey share = member.share(key);
-        return context.shares()
-                .<Acknowledged>ask(share, replyTo -> new Acknowledge(member.id(), batches, replyTo))
+        return keepers.acknowledge(member.id(), share, batches)
                 .handle((acknowledged, failure) ->
                         failure == null ? outcome(acknowledged.why()) : failed(share, failure))
                 .toCompletableFuture();

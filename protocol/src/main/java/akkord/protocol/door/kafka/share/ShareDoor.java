@@ -25,7 +25,7 @@ record ShareDoor(
                 sessions,
                 new ShareEndings(sessions, leaders, keepers),
                 new ShareReader(leaders, keepers, groups),
-                new ShareAcknowledging(leaders, context),
+                new ShareAcknowledging(leaders, keepers),
                 groups,
                 current);
     }

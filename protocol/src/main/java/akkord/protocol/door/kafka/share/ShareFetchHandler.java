@@ -84,7 +84,7 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
                 .acknowledge(
                         session.member(),
                         batches(request),
-                        AckRules.of(call.version(), request.isRenewAck()),
+                        ShareAcknowledging.rules(request.isRenewAck()),
                         call::mayUse);
         ShareGroups.Settings settings = door.groups().settings(request.groupId());
         ShareTerms terms = ShareTerms.of(request, context.settings().fetchBytesMax(), settings.isolation());
@@ -114,8 +114,8 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
                 List<AckBatch> named = new ArrayList<>();
                 partition
                         .acknowledgementBatches()
-                        .forEach(batch -> named.add(new AckBatch(
-                                batch.firstOffset(), batch.lastOffset(), AckRules.types(batch.acknowledgeTypes()))));
+                        .forEach(batch -> named.add(ShareAcknowledging.batch(
+                                batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes())));
                 batches.put(PartitionKey.of(topic.topicId(), partition.partitionIndex()), named);
             }
         return batches;

@@ -224,12 +224,12 @@ final class ShareFetchRound {
         AcquiredSlice slice = outcome.slice();
         if (slice == null) return;
         if (slice.slice() == null) {
-            if (slice.missing().isEmpty() || ++passedOver > PASSED_OVER_MAX) nothing.add(asked);
+            if (slice.offsets().gaps().isEmpty() || ++passedOver > PASSED_OVER_MAX) nothing.add(asked);
             else targets.add(asked.key());
             return;
         }
         PartitionData data = data(asked.key()).setRecords(new SliceRecords(slice.slice()));
-        add(data, slice.ranges());
+        add(data, slice.offsets().delivered());
         bytes += slice.slice().length();
         cutShort |= slice.slice().isCutShort();
         session.gave(asked.key());

@@ -110,8 +110,7 @@ final class ShareReader {
             AcquiredSlice slice = given.value();
             LogSlice bytes = slice.slice();
             leader.partition().traffic().fetched(bytes == null ? 0 : bytes.length());
-            giveBack(member, asked.share(), slice.tooMuch());
-            keepers.skip(member.id(), asked.share(), slice.missing());
+            keepers.settle(member.id(), asked.share(), slice.offsets());
             return new Outcome(Errors.NONE, slice);
         }
         giveBackAll(member, asked.share(), ranges);

@@ -59,17 +59,19 @@ final class SliceBatches {
     }
 
     /**
-     * Whether nobody is to have anything of the batch: it ends a transaction, or is of one that was aborted.
+     * False for a transaction marker, a batch of an aborted transaction, and a batch that compaction has emptied.
      *
-     * @param aborted null: what was aborted is for all
+     * @param aborted null: the group reads aborted records, too
      */
-    boolean isNobodys(@Nullable AbortedBatches aborted) throws IOException {
-        return RecordBatch.isControl(chunk, header) || (aborted != null && aborted.has(chunk, header));
+    boolean hasRecords(@Nullable AbortedBatches aborted) throws IOException {
+        return !RecordBatch.isControl(chunk, header)
+                && RecordBatch.recordCount(chunk, header) > 0
+                && (aborted == null || !aborted.has(chunk, header));
     }
 
     private void load(int at) throws IOException {
-        int bytes = Math.min(RecordBatch.WALK_BYTES, slice.length() - at);
-        if (bytes < RecordBatch.WALK_BYTES) throw slice.damaged(at, "the slice ends inside a header");
+        int bytes = Math.min(RecordBatch.HEADER_BYTES, slice.length() - at);
+        if (bytes < RecordBatch.HEADER_BYTES) throw slice.damaged(at, "the slice ends inside a header");
         if (at >= chunkAt && at + bytes <= chunkAt + chunkBytes) return;
         chunk.clear().limit(Math.min(CHUNK_BYTES, slice.length() - at));
         chunkAt = at;

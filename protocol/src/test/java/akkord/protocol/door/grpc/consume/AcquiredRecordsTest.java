@@ -42,8 +42,8 @@ class AcquiredRecordsTest {
         assertThat(counts(got)).containsExactly("2..3 2", "6..7 1");
         assertThat(got.counts()).extracting(DeliveryCount::getTopic).containsOnly("t");
         assertThat(got.counts()).extracting(DeliveryCount::getPartition).containsOnly(3);
-        assertThat(got.tooMuch()).isEmpty();
-        assertThat(got.gaps()).isEmpty();
+        assertThat(got.offsets().unread()).isEmpty();
+        assertThat(got.offsets().gaps()).isEmpty();
     }
 
     @Test
@@ -52,9 +52,9 @@ class AcquiredRecordsTest {
                 AcquiredRecords.of(List.of(range(0, 4, 1), range(7, 8, 3), range(10, 10, 1)), read(3, 0, 1, 2));
         assertThat(offsets(got)).containsExactly(0L, 1L, 2L);
         assertThat(counts(got)).containsExactly("0..2 1");
-        assertThat(got.tooMuch())
+        assertThat(got.offsets().unread())
                 .containsExactly(new OffsetRange(3, 4), new OffsetRange(7, 8), new OffsetRange(10, 10));
-        assertThat(got.gaps()).isEmpty();
+        assertThat(got.offsets().gaps()).isEmpty();
     }
 
     @Test
@@ -62,10 +62,10 @@ class AcquiredRecordsTest {
         AcquiredRecords got = AcquiredRecords.of(List.of(range(0, 9, 1)), read(20, 1, 2, 5, 7));
         assertThat(offsets(got)).containsExactly(1L, 2L, 5L, 7L);
         assertThat(counts(got)).containsExactly("1..2 1", "5..5 1", "7..7 1");
-        assertThat(got.gaps())
+        assertThat(got.offsets().gaps())
                 .containsExactly(
                         new OffsetRange(0, 0), new OffsetRange(3, 4), new OffsetRange(6, 6), new OffsetRange(8, 9));
-        assertThat(got.tooMuch()).isEmpty();
+        assertThat(got.offsets().unread()).isEmpty();
     }
 
     @Test
@@ -73,14 +73,14 @@ class AcquiredRecordsTest {
         AcquiredRecords got = AcquiredRecords.of(List.of(range(4, 6, 1), range(8, 8, 1)), read(10));
         assertThat(got.records()).isEmpty();
         assertThat(got.counts()).isEmpty();
-        assertThat(got.gaps()).containsExactly(new OffsetRange(4, 6), new OffsetRange(8, 8));
+        assertThat(got.offsets().gaps()).containsExactly(new OffsetRange(4, 6), new OffsetRange(8, 8));
     }
 
     @Test
     void whereNothingCouldBeReadAllIsTooMuch() {
         AcquiredRecords got = AcquiredRecords.of(List.of(range(4, 6, 1)), read(4));
         assertThat(got.records()).isEmpty();
-        assertThat(got.gaps()).isEmpty();
-        assertThat(got.tooMuch()).containsExactly(new OffsetRange(4, 6));
+        assertThat(got.offsets().gaps()).isEmpty();
+        assertThat(got.offsets().unread()).containsExactly(new OffsetRange(4, 6));
     }
 }

@@ -21,6 +21,7 @@ import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.OffsetRange;
 import akkord.protocol.share.ShareCommand.Acknowledge;
 import akkord.protocol.share.ShareCommand.Acquire;
@@ -130,7 +131,7 @@ class QueueMemberTest {
         assertThat(bench.told(GiveBack.class).get(0).ranges()).containsExactly(new OffsetRange(6, 9));
         assertThat(bench.told(Acknowledge.class).get(0).batches())
                 .extracting(AckBatch::first, AckBatch::last, batch -> batch.types()[0])
-                .containsExactly(tuple(0L, 0L, AckBatch.GAP), tuple(3L, 4L, AckBatch.GAP));
+                .containsExactly(tuple(0L, 0L, AckType.GAP.id()), tuple(3L, 4L, AckType.GAP.id()));
     }
 
     @Test
@@ -142,7 +143,7 @@ class QueueMemberTest {
         CompletableFuture<Optional<ConsumeResponse>> next = bench.next();
         assertThat(bench.told(Acknowledge.class).get(0).batches())
                 .extracting(AckBatch::first, AckBatch::last, batch -> batch.types()[0])
-                .containsExactly(tuple(0L, 9L, AckBatch.GAP));
+                .containsExactly(tuple(0L, 9L, AckType.GAP.id()));
         assertThat(next).isNotDone();
         assertThat(bench.told(Acquire.class))
                 .as("it went on, and nothing behind the first open transaction is asked for")

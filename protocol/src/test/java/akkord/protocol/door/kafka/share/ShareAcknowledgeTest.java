@@ -14,6 +14,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.door.kafka.FaultyNode;
 import akkord.protocol.partition.PartitionView.Role;
 import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.ShareCommand.GiveBack;
 import akkord.protocol.share.ShareCommand.ReleaseAll;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
@@ -55,7 +56,7 @@ class ShareAcknowledgeTest extends ShareCalls {
     void malformedAcknowledgementsReachNoKeeper() {
         member.send(fetch(0, 0).setMaxWaitMs(0));
         member.answer();
-        int[][] malformed = {{}, {5}, {-1}, {AckBatch.RENEW}, {1, 1}, {1, 1, 1, 1}};
+        int[][] malformed = {{}, {5}, {-1}, {AckType.RENEW.id()}, {1, 1}, {1, 1, 1, 1}};
         int epoch = 0;
         for (int[] types : malformed) {
             member.send(acknowledge(fetch(++epoch, 0).setMaxWaitMs(0), 3, 5, types));
@@ -75,16 +76,16 @@ class ShareAcknowledgeTest extends ShareCalls {
         member.send(fetch(0, 0));
         member.answer();
         keepers.offer(0, 1, 1);
-        member.send(acknowledge(fetch(1, 0).setIsRenewAck(true), 0, 0, AckBatch.RENEW));
+        member.send(acknowledge(fetch(1, 0).setIsRenewAck(true), 0, 0, AckType.RENEW.id()));
         ShareFetchResponseData refused = member.answer();
         assertThat(refused.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
         assertThat(refused.errorMessage()).contains("fetches nothing");
-        ShareFetchRequestData renews = acknowledge(fetch(1, 0).setIsRenewAck(true), 0, 0, AckBatch.RENEW);
+        ShareFetchRequestData renews = acknowledge(fetch(1, 0).setIsRenewAck(true), 0, 0, AckType.RENEW.id());
         member.send(renews.setMaxBytes(0).setMinBytes(0).setMaxRecords(0).setMaxWaitMs(0));
         PartitionData data = partition(member.answer(), 0);
         assertThat(data.acquiredRecords()).isEmpty();
         assertThat(keepers.acknowledged()).singleElement().satisfies(batch -> assertThat(batch.types())
-                .containsExactly(AckBatch.RENEW));
+                .containsExactly(AckType.RENEW.id()));
     }
 
     @Test

@@ -14,7 +14,7 @@ import akkord.protocol.door.kafka.FaultyNode;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.AwaitRecords;
 import akkord.protocol.partition.PartitionView.Role;
-import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.OffsetRange;
 import akkord.protocol.share.ShareCommand.Acquire;
 import akkord.protocol.share.ShareCommand.GiveBack;
@@ -92,7 +92,7 @@ class ShareFetchTest extends ShareCalls {
         assertThat(offsets(data)).containsExactly(0L, 1L, 2L);
         assertThat(keepers.acknowledged()).singleElement().satisfies(gap -> {
             assertThat(new OffsetRange(gap.first(), gap.last())).isEqualTo(new OffsetRange(3, 9));
-            assertThat(gap.types()).containsExactly(AckBatch.GAP);
+            assertThat(gap.types()).containsExactly(AckType.GAP.id());
         });
         assertThat(keepers.told(GiveBack.class)).isEmpty();
     }

@@ -7,7 +7,7 @@ import static akkord.protocol.door.kafka.share.ShareClient.partition;
 import static akkord.protocol.door.kafka.share.ShareClient.ranges;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.protocol.share.AckBatch;
+import akkord.protocol.share.AckType;
 import akkord.protocol.share.OffsetRange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class ShareIsolationTest {
 
     private static List<OffsetRange> doneWith(ShareClient of) {
         assertThat(of.keepers.acknowledged())
-                .allSatisfy(each -> assertThat(each.types()).containsExactly(AckBatch.GAP));
+                .allSatisfy(each -> assertThat(each.types()).containsExactly(AckType.GAP.id()));
         return of.keepers.acknowledged().stream()
                 .map(each -> new OffsetRange(each.first(), each.last()))
                 .toList();
@@ -79,6 +79,35 @@ class ShareIsolationTest {
         assertThat(doneWith(ann)).isEqualTo(ranges(7, 7));
     }
 
+    @Test
+    void gapsBetweenMarkersAreSkippedWithThem() throws IOException {
+        ShareClient ann = open(Map.of());
+        KeptLog log = ann.logs.get(0);
+        for (int transaction = 0; transaction < 2; transaction++) {
+            log.skip(4);
+            log.abort(PRODUCER, log.end);
+        }
+        log.add(1);
+        ann.keepers.offer(0, 0, 10);
+        ann.send(fetch(0, 0).setMaxRecords(10));
+        assertThat(acquired(partition(ann.answer(), 0))).isEqualTo(ranges(10, 10));
+        assertThat(doneWith(ann)).isEqualTo(ranges(0, 9));
+    }
+
+    @Test
+    void aGapBeyondTheAcquiredOffsetsIsSkippedInOneStep() throws IOException {
+        ShareClient ann = open(Map.of());
+        KeptLog log = ann.logs.get(0);
+        log.skip(1_000_000);
+        log.add(1);
+        ann.keepers.offer(0, 0, 9);
+        ann.keepers.offer(0, 10, 999_999);
+        ann.keepers.offer(0, 1_000_000, 1_000_000);
+        ann.send(fetch(0, 0).setMaxRecords(10));
+        assertThat(acquired(partition(ann.answer(), 0))).isEqualTo(ranges(1_000_000, 1_000_000));
+        assertThat(doneWith(ann)).isEqualTo(ranges(0, 9, 10, 999_999));
+    }
+
     /** Of the last batch, which is nobody's, no more is acquired than was. */
     @Test
     void aFetchGoesOnBehindWhatIsNobodys() throws IOException {
@@ -90,6 +119,6 @@ class ShareIsolationTest {
         for (int first = 0; first < 12; first += 4) ann.keepers.offer(0, first, first + 3);
         ann.send(fetch(0, 0).setMaxRecords(4));
         assertThat(acquired(partition(ann.answer(), 0))).isEqualTo(ranges(11, 11));
-        assertThat(doneWith(ann)).isEqualTo(ranges(0, 3, 4, 7, 8, 9, 10, 10));
+        assertThat(doneWith(ann)).isEqualTo(ranges(0, 3, 4, 7, 8, 10));
     }
 }
