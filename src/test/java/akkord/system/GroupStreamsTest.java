@@ -22,7 +22,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -30,10 +32,18 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,7 +69,8 @@ class GroupStreamsTest {
 
     @BeforeAll
     static void start() {
-        node = RunningNode.start(folder.resolve("node"), "-Dbroker.group.initial.rebalance.delay.ms=0");
+        node = RunningNode.start(
+                folder.resolve("node"), "-Dbroker.group.initial.rebalance.delay.ms=0", CompactedTopic.SOON);
         client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE);
     }
 
@@ -309,6 +320,67 @@ class GroupStreamsTest {
 
     private static String lines(int from, int until) {
         return IntStream.range(from, until).mapToObj(number -> number + "\n").collect(Collectors.joining());
+    }
+
+    /** The test would time out if gaps were left to the expiry of their locks. */
+    @Test
+    void queuesSkipTheGapsAndMarkersOfACompactedTopic() throws Exception {
+        node.run(
+                        "topic",
+                        "create",
+                        "states",
+                        "--partitions=1",
+                        "-c=cleanup.policy=compact",
+                        "-c=segment.ms=1",
+                        "-c=min.cleanable.dirty.ratio=0")
+                .succeeded();
+        Map<String, Object> settings = Map.of("bootstrap.servers", node.kafkaServer(), "transactional.id", "updater");
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            for (int transaction = 0; transaction < 12; transaction++) {
+                producer.beginTransaction();
+                for (int i = 0; i < 500; i++) producer.send(new ProducerRecord<>("states", "key", "update"));
+                producer.commitTransaction();
+            }
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("states", "key", "job"));
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("states", "other", "job"));
+            producer.commitTransaction();
+        }
+        try (KafkaConsumer<byte[], byte[]> reader = consumer("watchers")) {
+            reader.assign(List.of(new TopicPartition("states", 0)));
+            RunningCluster.await(
+                    "the updates are compacted away",
+                    () -> {
+                        reader.seekToBeginning(reader.assignment());
+                        Iterator<ConsumerRecord<byte[], byte[]>> read =
+                                reader.poll(Duration.ofSeconds(1)).iterator();
+                        return read.hasNext() && new String(read.next().value(), StandardCharsets.UTF_8).equals("job");
+                    },
+                    node);
+        }
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.kafkaServer()))) {
+            List<AlterConfigOp> config = List.of(
+                    new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET),
+                    new AlterConfigOp(
+                            new ConfigEntry("share.record.lock.duration.ms", "60000"), AlterConfigOp.OpType.SET));
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, "over-kafka"), config))
+                    .all()
+                    .get();
+        }
+
+        try (QueueStream member = QueueStream.join(client, "over-grpc", "states", 5)) {
+            assertThat(member.taken(2)).containsExactly("job:1", "job:1");
+        }
+        try (KafkaShareConsumer<byte[], byte[]> member = shareConsumer("over-kafka", "states")) {
+            RunningCluster.await(
+                    "the job arrives",
+                    () -> !member.poll(Duration.ofMillis(100)).isEmpty(),
+                    node);
+        }
     }
 
     @Test

@@ -227,6 +227,20 @@ class ControllerCoreTest {
     }
 
     @Test
+    void aTopicKnowsItsPartitionCountInEarlierImages() {
+        long beforeCreation = one.image.version();
+        one.create(topic("t", 2, 1));
+        long withTwo = one.image.version();
+        one.grow("t", 5, List.of());
+        long withFive = one.image.version();
+        one.grow("t", 6, List.of());
+
+        assertThat(List.of(beforeCreation, withTwo, withFive, one.image.version()))
+                .map(one.image.topic("t").orElseThrow()::partitionCountAt)
+                .containsExactly(2, 2, 5, 6);
+    }
+
+    @Test
     void partitionsThatCannotBeAddedAreRefused() {
         one.create(topic("t", 2, 1));
 
