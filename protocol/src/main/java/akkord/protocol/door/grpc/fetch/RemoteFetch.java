@@ -77,20 +77,20 @@ public final class RemoteFetch implements Fetch {
         if (leader == null) return part.node().fetch(request);
         long startMillis = SteadyTime.millis();
         CompletableFuture<FetchResponse> answer = new CompletableFuture<>();
-        CompletableFuture<Void> replaced = watch.whenReplaced(leader, partitions(part));
-        replaced.thenCompose(now -> {
-                    long leftMillis =
-                            Integer.toUnsignedLong(request.getMaxWaitMs()) - (SteadyTime.millis() - startMillis);
-                    return fetch(request.toBuilder()
-                            .setOnlyHere(false)
-                            .setMaxWaitMs((int) Math.max(0, leftMillis))
-                            .build());
-                })
-                .whenComplete((response, failure) -> {
-                    if (!replaced.isCancelled()) complete(answer, response, failure);
-                });
+        CompletableFuture<Boolean> replaced = watch.whenReplaced(leader, partitions(part));
+        replaced.thenAccept(isReplaced -> {
+            if (!isReplaced) return;
+            long leftMillis = Integer.toUnsignedLong(request.getMaxWaitMs()) - (SteadyTime.millis() - startMillis);
+            FetchRequest again = request.toBuilder()
+                    .setOnlyHere(false)
+                    .setMaxWaitMs((int) Math.max(0, leftMillis))
+                    .build();
+            CompletableFuture.completedFuture(again)
+                    .thenCompose(this::fetch)
+                    .whenComplete((response, failure) -> complete(answer, response, failure));
+        });
         part.node().fetch(request).whenComplete((response, failure) -> {
-            if (replaced.cancel(false)) complete(answer, response, failure);
+            if (replaced.complete(false)) complete(answer, response, failure);
         });
         return answer;
     }
@@ -106,10 +106,14 @@ public final class RemoteFetch implements Fetch {
         NodeImage leader = part.leader();
         if (leader == null) return answers;
         return answers.viaMat(KillSwitches.single(), Keep.right()).watchTermination((stream, ended) -> {
-            CompletableFuture<Void> replaced = watch.whenReplaced(leader, partitions(part));
-            replaced.thenRun(() -> stream.abort(new RefusedException(
-                    ErrorCode.LEADER_NOT_AVAILABLE, "node " + leader.id() + " does not lead it any more; retry")));
-            ended.whenComplete((done, failure) -> replaced.cancel(false));
+            CompletableFuture<Boolean> replaced = watch.whenReplaced(leader, partitions(part));
+            replaced.thenAccept(isReplaced -> {
+                if (isReplaced)
+                    stream.abort(new RefusedException(
+                            ErrorCode.LEADER_NOT_AVAILABLE,
+                            "node " + leader.id() + " does not lead it any more; retry"));
+            });
+            ended.whenComplete((done, failure) -> replaced.complete(false));
             return NotUsed.getInstance();
         });
     }

@@ -48,9 +48,11 @@ final class RemoteProduce {
         // later than its client is told, only so that it does not take room for ever
         long millis = atMost.plus(slack).toMillis();
         CompletableFuture<AppendResult> answer = passed.answer().orTimeout(millis, TimeUnit.MILLISECONDS);
-        CompletableFuture<Void> replaced = leaders.whenReplaced(leader, List.of(passed.partition()));
-        replaced.thenRun(() -> passed.fail(new IllegalStateException("it no longer leads the partition")));
-        answer.whenComplete((result, failure) -> replaced.cancel(false));
+        CompletableFuture<Boolean> replaced = leaders.whenReplaced(leader, List.of(passed.partition()));
+        replaced.thenAccept(isReplaced -> {
+            if (isReplaced) passed.fail(new IllegalStateException("it no longer leads the partition"));
+        });
+        answer.whenComplete((result, failure) -> replaced.complete(false));
         link(leader).send(passed);
         return answer.exceptionally(lost -> new NotAppended(refusal(leader, passed, GrpcStatuses.cause(lost))));
     }

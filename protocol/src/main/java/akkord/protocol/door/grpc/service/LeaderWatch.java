@@ -31,7 +31,7 @@ public final class LeaderWatch {
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean awaitingImage = new AtomicBoolean();
 
-    private record Watch(NodeImage node, List<TopicPartition> partitions, CompletableFuture<Void> replaced) {}
+    private record Watch(NodeImage node, List<TopicPartition> partitions, CompletableFuture<Boolean> replaced) {}
 
     /** @param executor runs the checks, and the callbacks of the requests */
     public LeaderWatch(MetadataCache metadata, LocalLeaders leaders, Executor executor) {
@@ -40,11 +40,11 @@ public final class LeaderWatch {
         this.executor = executor;
     }
 
-    /** Completes when the node leads none of the partitions. The caller cancels it when its request has ended. */
-    public CompletableFuture<Void> whenReplaced(NodeImage node, List<TopicPartition> partitions) {
+    /** Completes with true when the node leads none of the partitions. The caller completes it with false when its request has ended. */
+    public CompletableFuture<Boolean> whenReplaced(NodeImage node, List<TopicPartition> partitions) {
         Watch watch = new Watch(node, partitions, new CompletableFuture<>());
         watches.add(watch);
-        watch.replaced.whenComplete((replaced, cancelled) -> watches.remove(watch));
+        watch.replaced.whenComplete((replaced, impossible) -> watches.remove(watch));
         awaitImage(metadata.image());
         check(watch);
         return watch.replaced;
@@ -69,7 +69,7 @@ public final class LeaderWatch {
         for (TopicPartition partition : watch.partitions) if (leaders.isLedBy(watch.node, partition)) return;
         NodeImage now = metadata.image().nodes().get(watch.node.id());
         boolean isUp = now != null && now.status().serves() && now.incarnation().equals(watch.node.incarnation());
-        (isUp ? after(GRACE) : executor).execute(() -> watch.replaced.complete(null));
+        (isUp ? after(GRACE) : executor).execute(() -> watch.replaced.complete(true));
     }
 
     private Executor after(Duration delay) {
