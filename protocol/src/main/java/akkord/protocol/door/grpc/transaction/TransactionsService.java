@@ -69,7 +69,11 @@ public final class TransactionsService implements Transactions {
                         (int) Math.min(Integer.MAX_VALUE, timeoutMillis),
                         RequestNumber.of(in.getSender(), in.getSequence()))
                 .thenApply(given -> BeginTransactionResponse.newBuilder()
-                        .setTransaction(TransactionPosition.begun(id, given.producerId(), given.epoch())
+                        .setTransaction(TransactionPosition.begun(
+                                        id,
+                                        given.producerId(),
+                                        given.epoch(),
+                                        context.metadata().image())
                                 .toMessage())
                         .build());
     }
@@ -177,7 +181,10 @@ public final class TransactionsService implements Transactions {
                 .<TransactionReply.Ended>ask(
                         id, TransactionReply.Ended::why, replyTo -> new TransactionCommand.End(end, replyTo))
                 .thenCompose(ended -> coordinators.readable(id).thenApply(done -> TransactionPosition.begun(
-                                id, ended.producerId(), ended.epoch())
+                                id,
+                                ended.producerId(),
+                                ended.epoch(),
+                                context.metadata().image())
                         .toMessage()));
     }
 
