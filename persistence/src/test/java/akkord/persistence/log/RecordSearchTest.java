@@ -220,7 +220,7 @@ class RecordSearchTest {
         final long until = random.nextInt(3) == 0 ? 1_000_000 + random.nextInt((int) (now - 999_999)) : Long.MAX_VALUE;
 
         Conditions conditions() {
-            return new Conditions(key, prefix, headers, texts, since, until);
+            return new Conditions(key, prefix, headers, texts, since, until, Set.of());
         }
 
         boolean isFit(Hit record) {

@@ -17,7 +17,9 @@ public enum Feature {
     FOLDER_THROTTLE(2, "a limit on moves between data folders"),
 
     SECURITY(3, "users, ACLs and quotas"),
-    BALANCE(3, "balancing and draining nodes");
+    BALANCE(3, "balancing and draining nodes"),
+
+    QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records");
 
     private final int level;
     private final String description;

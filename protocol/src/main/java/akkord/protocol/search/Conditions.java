@@ -6,10 +6,19 @@ import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.partition.Sought;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a record must be like to be found: all of it. */
 public final class Conditions {
+
+    /** Each option widens the search. */
+    public enum Option {
+        /** Texts match in upper and lower case. */
+        IGNORE_CASE,
+        /** Records of aborted transactions are searched, too. */
+        INCLUDE_ABORTED
+    }
 
     private final @Nullable ByteString key;
     private final @Nullable ByteString keyPrefix;
@@ -17,11 +26,13 @@ public final class Conditions {
     private final List<SoughtText> texts;
     private final long sinceMillis;
     private final long untilMillis;
+    private final boolean ignoresCase;
+    private final boolean includesAborted;
 
     /**
      * @param key the whole of it; null: any, or none
      * @param headers each is there; one without a value with any
-     * @param texts each is somewhere in the key or in the value
+     * @param texts each is somewhere in the key or in the value, as they are written or with the escapes of JSON decoded
      * @param sinceMillis the earliest timestamp
      * @param untilMillis all timestamps are earlier
      */
@@ -31,17 +42,26 @@ public final class Conditions {
             List<RecordHeader> headers,
             List<ByteString> texts,
             long sinceMillis,
-            long untilMillis) {
+            long untilMillis,
+            Set<Option> options) {
         this.key = key;
         this.keyPrefix = keyPrefix;
         this.headers = List.copyOf(headers);
-        this.texts = texts.stream().map(SoughtText::new).toList();
+        this.ignoresCase = options.contains(Option.IGNORE_CASE);
+        this.includesAborted = options.contains(Option.INCLUDE_ABORTED);
+        this.texts = texts.stream()
+                .map(text -> new SoughtText(ignoresCase ? CaseFolding.fold(text) : text))
+                .toList();
         this.sinceMillis = sinceMillis;
         this.untilMillis = untilMillis;
     }
 
     public long sinceMillis() {
         return sinceMillis;
+    }
+
+    boolean includesAborted() {
+        return includesAborted;
     }
 
     Sought sought(boolean isNewestFirst) {
@@ -73,10 +93,10 @@ public final class Conditions {
     }
 
     private boolean areTextsIn(@Nullable ByteString itsKey, @Nullable ByteString value) {
-        for (SoughtText text : texts) {
-            boolean isThere = (value != null && text.isIn(value)) || (itsKey != null && text.isIn(itsKey));
-            if (!isThere) return false;
-        }
+        if (texts.isEmpty()) return true;
+        SearchedField inValue = new SearchedField(value, ignoresCase);
+        SearchedField inKey = new SearchedField(itsKey, ignoresCase);
+        for (SoughtText text : texts) if (!inValue.contains(text) && !inKey.contains(text)) return false;
         return true;
     }
 

@@ -81,7 +81,8 @@ final class LogPiece {
         if (!conditions.mayHoldIn(RecordBatch.maxTimestamp(bytes, at))) return true;
         int end = Math.min(bytes.limit(), at + RecordBatch.sizeInBytes(bytes, at));
         ByteBuffer one = bytes.duplicate().position(at).limit(end);
-        BatchReader records = new BatchReader(one, decompressedBytesMax, aborted::has);
+        BatchReader records = new BatchReader(
+                one, decompressedBytesMax, conditions.includesAborted() ? BatchReader.Filter.NONE : aborted::has);
         try {
             while (records.next()) {
                 Hit found = conditions.find(records);

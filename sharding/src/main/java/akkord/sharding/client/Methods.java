@@ -45,6 +45,8 @@ import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.ListTopicsResponse;
 import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.ListTransactionsResponse;
+import akkord.protocol.grpc.v1.MeasureTopicsRequest;
+import akkord.protocol.grpc.v1.MeasureTopicsResponse;
 import akkord.protocol.grpc.v1.MoveReplicaRequest;
 import akkord.protocol.grpc.v1.MoveReplicaResponse;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -143,6 +145,10 @@ public final class Methods {
     public static final MethodDescriptor<DeleteGroupRequest, DeleteGroupResponse> DELETE_GROUP =
             unary("Groups/Delete", DeleteGroupRequest.getDefaultInstance(), DeleteGroupResponse.getDefaultInstance());
 
+    public static final MethodDescriptor<MeasureTopicsRequest, MeasureTopicsResponse> MEASURE_TOPICS = unary(
+            "Monitor/MeasureTopics",
+            MeasureTopicsRequest.getDefaultInstance(),
+            MeasureTopicsResponse.getDefaultInstance());
     public static final MethodDescriptor<BeginTransactionRequest, BeginTransactionResponse> BEGIN_TRANSACTION = unary(
             "Transactions/Begin",
             BeginTransactionRequest.getDefaultInstance(),

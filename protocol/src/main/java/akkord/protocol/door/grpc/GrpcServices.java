@@ -14,6 +14,7 @@ import akkord.protocol.door.grpc.backup.BackupsService;
 import akkord.protocol.door.grpc.balance.BalanceService;
 import akkord.protocol.door.grpc.cluster.ClusterService;
 import akkord.protocol.door.grpc.cluster.FolderCalls;
+import akkord.protocol.door.grpc.cluster.NodeConfigCalls;
 import akkord.protocol.door.grpc.consume.ConsumeCall;
 import akkord.protocol.door.grpc.consume.ConsumeContext;
 import akkord.protocol.door.grpc.consume.ConsumeSettings;
@@ -50,6 +51,7 @@ import akkord.protocol.grpc.v1.BackupsHandlerFactory;
 import akkord.protocol.grpc.v1.Balance;
 import akkord.protocol.grpc.v1.BalanceHandlerFactory;
 import akkord.protocol.grpc.v1.Cluster;
+import akkord.protocol.grpc.v1.ClusterClient;
 import akkord.protocol.grpc.v1.ClusterHandlerFactory;
 import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.ConsumerHandlerFactory;
@@ -72,6 +74,7 @@ import akkord.protocol.grpc.v1.QueryHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
@@ -120,7 +123,7 @@ final class GrpcServices {
                 new ServiceRow<>(
                         Topics.description,
                         Topics.class,
-                        new TopicsService(topics, creation),
+                        topics(system, context, topics, creation),
                         TopicsHandlerFactory::create),
                 new ServiceRow<>(Monitor.description, Monitor.class, monitor, MonitorHandlerFactory::create),
                 new ServiceRow<>(Groups.description, Groups.class, groups, GroupsHandlerFactory::create),
@@ -144,10 +147,7 @@ final class GrpcServices {
                         Backups.description, Backups.class, backups(system, context), BackupsHandlerFactory::create),
                 new ServiceRow<>(Balance.description, Balance.class, balance(context), BalanceHandlerFactory::create),
                 new ServiceRow<>(
-                        Cluster.description,
-                        Cluster.class,
-                        new ClusterService(context.forCluster()),
-                        ClusterHandlerFactory::create)));
+                        Cluster.description, Cluster.class, cluster(system, context), ClusterHandlerFactory::create)));
         HealthService health = new HealthService(
                 rows.stream().map(row -> row.description().name()).collect(Collectors.toSet()));
         rows.add(new ServiceRow<>(Health.description, Health.class, health, HealthHandlerFactory::create));
@@ -165,6 +165,21 @@ final class GrpcServices {
                 health,
                 new DeadLetterCopy(letters(system, context, fetch, produce, creation)),
                 monitor);
+    }
+
+    private static Topics topics(
+            ActorSystem<?> system, DoorContext context, TopicContext topics, TopicCreation creation) {
+        PeerClients<TopicsClient> peers =
+                new PeerClients<>(context.peers(system), TopicsClient::create, channel -> channel);
+        return new TopicsService(topics, creation, peers::of);
+    }
+
+    private static Cluster cluster(ActorSystem<?> system, DoorContext context) {
+        PeerClients<ClusterClient> peers =
+                new PeerClients<>(context.peers(system), ClusterClient::create, channel -> channel);
+        return new ClusterService(
+                context.forCluster(),
+                new NodeConfigCalls(context.forCluster(), context.settings().file(), peers::of));
     }
 
     private static Backups backups(ActorSystem<?> system, DoorContext context) {
@@ -273,6 +288,7 @@ final class GrpcServices {
                         .flowControlWindow(QUERY_WINDOW_BYTES));
         return new QueryService(new QueryContext(
                 context.leaders(),
+                context.metadata(),
                 peers::of,
                 RemoteFetch::failure,
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),

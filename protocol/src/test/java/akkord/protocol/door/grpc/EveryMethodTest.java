@@ -71,7 +71,9 @@ class EveryMethodTest {
     void aMethodWithoutARowIsRefusedEvenToANode() {
         MemoryNode node = door.running.node;
         TopicContext context = node.context().forTopics(DoorSettings.from(ConfigFactory.load()));
-        Topics topics = new TopicsService(context, new TopicCreation(door.running.system, context));
+        Topics topics = new TopicsService(context, new TopicCreation(door.running.system, context), peer -> {
+            throw new AssertionError("no call is forwarded");
+        });
         GuardedServices services = new GuardedServices(
                 List.of(new GuardedServices.Service<>(Topics.name, Topics.class, topics)),
                 Map.of(),

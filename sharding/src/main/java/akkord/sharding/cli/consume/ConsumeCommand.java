@@ -117,7 +117,9 @@ public final class ConsumeCommand implements Callable<Integer> {
                             + "says that: share.isolation.level).")
     private boolean uncommitted;
 
-    @Option(names = "--quiet", description = "No progress on standard error.")
+    @Option(
+            names = "--quiet",
+            description = "No progress, and no report of records behind open transactions, on standard error.")
     private boolean quiet;
 
     /** At most one of these; without any, the beginning, or with --follow the end. */
@@ -165,8 +167,10 @@ public final class ConsumeCommand implements Callable<Integer> {
         TopicReader reader = new TopicReader(topic, partitions, start, follow, uncommitted, printer);
         String member = group;
         Servers servers = connection.servers();
-        Servers.Conversation conversation =
+        Servers.Conversation reading =
                 member == null ? reader::read : client -> readAs(member, client, reader, start, printer);
+        Servers.Conversation conversation =
+                quiet || uncommitted || queue ? reading : reportingWaitingRecords(reading, printer, progress);
         try (InterruptHook interrupt = InterruptHook.calls(() -> {
             servers.end();
             reader.close();
@@ -178,6 +182,24 @@ public final class ConsumeCommand implements Callable<Integer> {
         }
         if (shown && member == null) Invocation.err(spec).println("Read " + progress.soFar());
         return printer.unreadable() ? 1 : 0;
+    }
+
+    /** Reports records behind open transactions: after a read that ends by itself, and during one that goes on. */
+    private Servers.Conversation reportingWaitingRecords(
+            Servers.Conversation reading, RecordPrinter printer, ProgressLine progress) {
+        WaitingRecords waiting = new WaitingRecords(topic, partitions, Invocation.err(spec));
+        if (follow || group != null)
+            return client -> {
+                try (WaitingRecords.Watch watch = waiting.watch(client)) {
+                    return reading.with(client);
+                }
+            };
+        return client -> {
+            String interruption = reading.with(client);
+            progress.end();
+            if (!printer.isFull() && !System.out.checkError()) waiting.report(client, printer.backlogs());
+            return interruption;
+        };
     }
 
     private void readOnce(Servers.Conversation conversation) throws InterruptedException {

@@ -39,6 +39,7 @@ final class RecordPrinter {
     private final Map<Integer, String> unreadable = new TreeMap<>();
     private final Map<Integer, Long> printed = new TreeMap<>();
     private final Map<Integer, Long> next = new TreeMap<>();
+    private final Map<Integer, WaitingRecords.Backlog> backlogs = new TreeMap<>();
     private final UnconfirmedOffsets unconfirmed = new UnconfirmedOffsets();
 
     /** @param follow let nothing wait in a buffer once there is no more to print */
@@ -165,6 +166,7 @@ final class RecordPrinter {
             if (part.hasError())
                 unreadable.put(part.getPartition(), part.getError().getMessage());
             else unreadable.remove(part.getPartition());
+            noteBacklog(part);
             for (FetchedRecord record : part.getRecordsList()) {
                 if (isMember && unconfirmed.contains(part.getPartition(), record.getOffset())) {
                     printed.put(part.getPartition(), record.getOffset() + 1);
@@ -183,6 +185,20 @@ final class RecordPrinter {
                 (isMember ? printed : next).merge(part.getPartition(), part.getNextOffset(), Math::max);
         }
         return !isFull();
+    }
+
+    private void noteBacklog(PartitionRecords part) {
+        long waiting = part.getHighWatermark() - Math.max(part.getLastStableOffset(), part.getNextOffset());
+        if (part.hasLastStableOffset() && waiting > 0)
+            backlogs.put(
+                    part.getPartition(),
+                    new WaitingRecords.Backlog(part.getPartition(), part.getLastStableOffset(), waiting));
+        else backlogs.remove(part.getPartition());
+    }
+
+    /** The partitions with records behind an open transaction, as of their last responses. */
+    List<WaitingRecords.Backlog> backlogs() {
+        return List.copyOf(backlogs.values());
     }
 
     private static int deliveries(List<DeliveryCount> counts, int partition, FetchedRecord record) {

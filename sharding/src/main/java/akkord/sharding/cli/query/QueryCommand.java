@@ -80,8 +80,14 @@ public final class QueryCommand implements Callable<Integer> {
     @Option(
             names = "--contains",
             paramLabel = "TEXT",
-            description = "This stands somewhere in the key or in the value, in the same case; may be repeated.")
+            description = "The key or the value contains this, in JSON also as escapes; may be repeated.")
     private final List<String> texts = new ArrayList<>();
+
+    @Option(names = "--ignore-case", description = "--contains matches upper and lower case.")
+    private boolean ignoreCase;
+
+    @Option(names = "--uncommitted", description = "Also search the records of open and aborted transactions.")
+    private boolean uncommitted;
 
     @Option(
             names = "--since",
@@ -134,6 +140,8 @@ public final class QueryCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Invocation.requireAtLeast(spec, "--max", max, 1);
+        if (ignoreCase && texts.isEmpty())
+            throw Invocation.misuse(spec, "--ignore-case goes with --contains: keys and headers are compared exactly.");
         QueryRequest request;
         MatchPrinter printer;
         try {
@@ -158,6 +166,8 @@ public final class QueryCommand implements Callable<Integer> {
         QueryRequest.Builder request = QueryRequest.newBuilder()
                 .addAllHeaders(headers)
                 .setNewestFirst(newestFirst)
+                .setIgnoreCase(ignoreCase)
+                .setUncommitted(uncommitted)
                 .setMaxRecords(max);
         for (String topic : topics)
             request.addTopics(QueriedTopic.newBuilder().setName(topic).addAllPartitions(partitions));

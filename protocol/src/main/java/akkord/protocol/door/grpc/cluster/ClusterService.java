@@ -8,14 +8,17 @@ import akkord.protocol.controller.ControllerCommand.UnregisterNode;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.AlterNodeConfigRequest;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterEvent;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.DescribeFoldersRequest;
 import akkord.protocol.grpc.v1.DescribeFoldersResponse;
+import akkord.protocol.grpc.v1.DescribeNodeConfigRequest;
 import akkord.protocol.grpc.v1.MoveReplicaRequest;
 import akkord.protocol.grpc.v1.MoveReplicaResponse;
+import akkord.protocol.grpc.v1.NodeConfig;
 import akkord.protocol.grpc.v1.NodeDescription;
 import akkord.protocol.grpc.v1.RemoveNodeRequest;
 import akkord.protocol.grpc.v1.RemoveNodeResponse;
@@ -41,8 +44,10 @@ public final class ClusterService implements Cluster {
 
     private final ClusterContext context;
     private final FolderCalls folders;
+    private final NodeConfigCalls configs;
 
-    public ClusterService(ClusterContext context) {
+    public ClusterService(ClusterContext context, NodeConfigCalls configs) {
+        this.configs = configs;
         this.context = context;
         this.folders = new FolderCalls(context);
     }
@@ -101,6 +106,16 @@ public final class ClusterService implements Cluster {
     public CompletionStage<MoveReplicaResponse> moveReplica(MoveReplicaRequest in) {
         folders.move(in);
         return CompletableFuture.completedFuture(MoveReplicaResponse.getDefaultInstance());
+    }
+
+    @Override
+    public CompletionStage<NodeConfig> describeConfig(DescribeNodeConfigRequest in) {
+        return configs.describe(in);
+    }
+
+    @Override
+    public CompletionStage<NodeConfig> alterConfig(AlterNodeConfigRequest in) {
+        return configs.alter(in);
     }
 
     private long offlinePartitions(TopicImage topic) {

@@ -1,5 +1,5 @@
 /**
- * The gRPC service {@code Cluster}: nodes, events and folders. Knows the metadata, the controller and the replicas of
+ * The gRPC service {@code Cluster}: nodes, their settings, events and folders. Knows the metadata, the controller and the replicas of
  * this node.
  */
 @NullMarked

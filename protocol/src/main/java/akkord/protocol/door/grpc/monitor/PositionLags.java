@@ -102,6 +102,7 @@ final class PositionLags {
         return position.toBuilder()
                 .setEndOffset(view.highWatermark())
                 .setLag(lag)
+                .setWaiting(Math.min(lag, view.highWatermark() - view.lastStableOffset()))
                 .setLagMs(writtenMillis < 0 ? 0 : Math.max(0, System.currentTimeMillis() - writtenMillis))
                 .build();
     }

@@ -26,9 +26,12 @@ final class FirstRecords {
             left -= answer.getRecordsCount();
             return answer;
         }
-        // how far the partitions are is told as of all of these records
+        // Progress would also count the records that are cut off. Only reports of an incomplete search are kept.
         QueryResponse some = QueryResponse.newBuilder()
                 .addAllRecords(answer.getRecordsList().subList(0, (int) left))
+                .addAllProgress(answer.getProgressList().stream()
+                        .filter(progress -> progress.hasError() || progress.getUnreadableBatches() > 0)
+                        .toList())
                 .build();
         left = 0;
         return some;

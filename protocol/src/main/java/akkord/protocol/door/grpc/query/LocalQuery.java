@@ -44,11 +44,16 @@ final class LocalQuery {
     private @Nullable PartitionSearch search;
     private long left;
 
-    private LocalQuery(QueryContext context, SpareTime spareTime, TopicPartition partition, QueryRequest request) {
+    private LocalQuery(
+            QueryContext context,
+            SpareTime spareTime,
+            TopicPartition partition,
+            TopicId topicId,
+            QueryRequest request) {
         this.context = context;
         this.spareTime = spareTime;
         this.partition = partition;
-        this.topicId = context.leaders().topic(partition.topic()).id();
+        this.topicId = topicId;
         this.request = request;
         this.conditions = QueryConditions.of(request);
         this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
@@ -56,9 +61,13 @@ final class LocalQuery {
 
     /** @param request whose other partitions are left out */
     static Source<QueryResponse, NotUsed> source(
-            QueryContext context, SpareTime spareTime, TopicPartition partition, QueryRequest request) {
+            QueryContext context,
+            SpareTime spareTime,
+            TopicPartition partition,
+            TopicId topicId,
+            QueryRequest request) {
         return Source.lazySource(() -> {
-                    LocalQuery query = new LocalQuery(context, spareTime, partition, request);
+                    LocalQuery query = new LocalQuery(context, spareTime, partition, topicId, request);
                     return Source.unfoldAsync(false, query::next).watchTermination((ignored, ended) -> {
                         ended.whenComplete((done, failure) -> query.isWanted = false);
                         return NotUsed.getInstance();
@@ -81,7 +90,7 @@ final class LocalQuery {
 
     private QueryResponse step(PartitionView view) throws IOException {
         LogReader log = view.log();
-        long readable = view.lastStableOffset();
+        long readable = request.getUncommitted() ? view.highWatermark() : view.lastStableOffset();
         boolean isToKnowMore =
                 !view.knowsCommittedEnd() || (request.getBelowIsCommitted() && readable < request.getBelowOffset());
         if (log == null || isToKnowMore || !view.topicId().equals(topicId))
@@ -155,7 +164,7 @@ final class LocalQuery {
                 .setBytesSkipped(step.bytesSkipped())
                 .setUnreadableBatches(step.unreadableBatches())
                 .setEnd(isOver);
-        if (request.getNewestFirst() && !isOver)
+        if (request.getNewestFirst() && !now.isOver())
             log.maxTimestamp(now.below()).ifPresent(latest -> progress.setLatestLeftMs(latest.timestampMillis()));
         return answer.addProgress(progress).build();
     }

@@ -32,16 +32,24 @@ final class PartitionQuery {
     private final SpareTime spareTime;
     private final TopicPartition partition;
     private final TopicId topicId;
+    private final Duration leaderWithin;
     private QueryRequest rest;
     private boolean isOver;
     private boolean isFailing;
     private long failingSinceNanos;
 
-    private PartitionQuery(QueryContext context, SpareTime spareTime, TopicPartition partition, QueryRequest request) {
+    private PartitionQuery(
+            QueryContext context,
+            SpareTime spareTime,
+            TopicPartition partition,
+            TopicId topicId,
+            QueryRequest request,
+            Duration leaderWithin) {
         this.context = context;
         this.spareTime = spareTime;
         this.partition = partition;
-        this.topicId = context.leaders().topic(partition.topic()).id();
+        this.topicId = topicId;
+        this.leaderWithin = leaderWithin;
         this.rest = request.toBuilder()
                 .clearTopics()
                 .addTopics(QueriedTopic.newBuilder().setName(partition.topic()).addPartitions(partition.partition()))
@@ -51,8 +59,13 @@ final class PartitionQuery {
 
     /** To be run once. Its last answer says that nothing more will come; it never fails. */
     static Source<QueryResponse, NotUsed> source(
-            QueryContext context, SpareTime spareTime, TopicPartition partition, QueryRequest request) {
-        PartitionQuery query = new PartitionQuery(context, spareTime, partition, request);
+            QueryContext context,
+            SpareTime spareTime,
+            TopicPartition partition,
+            TopicId topicId,
+            QueryRequest request,
+            Duration leaderWithin) {
+        PartitionQuery query = new PartitionQuery(context, spareTime, partition, topicId, request, leaderWithin);
         return query.attempt()
                 .recoverWithRetries(
                         -1,
@@ -72,7 +85,7 @@ final class PartitionQuery {
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                     "topic \"" + partition.topic() + "\" was deleted and made anew meanwhile");
         NodeImage leader = context.leaders().elsewhere(partition);
-        if (leader == null) return LocalQuery.source(context, spareTime, partition, rest);
+        if (leader == null) return LocalQuery.source(context, spareTime, partition, topicId, rest);
         // one that has stopped without a word, as by a loss of power, never says that another one leads by now
         Source<QueryResponse, ?> ended = Source.tick(LOOK_EVERY, LOOK_EVERY, leader)
                 .mapConcat(asked -> {
@@ -113,9 +126,7 @@ final class PartitionQuery {
         if (!isFailing) failingSinceNanos = System.nanoTime();
         isFailing = true;
         boolean mayPass = why.getCode() == Status.Code.UNAVAILABLE.value();
-        if (mayPass
-                && System.nanoTime() - failingSinceNanos
-                        < context.settings().leaderWithin().toNanos())
+        if (mayPass && System.nanoTime() - failingSinceNanos < leaderWithin.toNanos())
             return attempt().initialDelay(context.settings().retryAfter());
         return Source.single(QueryResponse.newBuilder()
                 .addProgress(QueryProgress.newBuilder()

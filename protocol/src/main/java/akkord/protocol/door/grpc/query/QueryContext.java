@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc.query;
 import akkord.protocol.door.grpc.service.LocalLeaders;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ import java.util.function.Function;
  */
 public record QueryContext(
         LocalLeaders leaders,
+        MetadataCache metadata,
         Function<NodeImage, Query> peers,
         Function<Throwable, Failure> failure,
         Executor readers,

@@ -5,19 +5,23 @@ import akka.grpc.GrpcServiceException;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.time.SpareTime;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Takes queries, has each partition looked through, and gives what is found in one stream. */
@@ -36,10 +40,26 @@ public final class QueryService implements Query {
     public Source<QueryResponse, NotUsed> query(QueryRequest in) {
         check(in);
         List<TopicPartition> partitions = partitions(in);
+        // Fixed here, because pages are read later and must not come from a new topic of the same name.
+        Map<String, TopicId> ids = new HashMap<>();
+        for (QueriedTopic topic : in.getTopicsList())
+            ids.put(topic.getName(), context.leaders().topic(topic.getName()).id());
+        PartitionSource source = (partition, request, leaderWithin) -> {
+            TopicId id = Objects.requireNonNull(ids.get(partition.topic()));
+            return in.getOnlyHere()
+                    ? LocalQuery.source(context, spareTime, partition, id, request)
+                    : PartitionQuery.source(context, spareTime, partition, id, request, leaderWithin);
+        };
         // the node that the client has asked counts it
-        if (in.getOnlyHere())
-            return together(in, partitions, partition -> LocalQuery.source(context, spareTime, partition, in));
-        return counted(together(in, partitions, partition -> PartitionQuery.source(context, spareTime, partition, in)));
+        if (in.getOnlyHere()) return together(in, partitions, source);
+        // An older leader would ignore these fields, and miss records without an error.
+        if (in.getIgnoreCase() || in.getUncommitted())
+            Feature.QUERY_OPTIONS
+                    .refusalAt(context.metadata().image().featureLevel())
+                    .ifPresent(why -> {
+                        throw new RefusedException(why);
+                    });
+        return counted(together(in, partitions, source));
     }
 
     private static void check(QueryRequest in) {
@@ -70,21 +90,20 @@ public final class QueryService implements Query {
                 all.add(new TopicPartition(topic.getName(), partition));
             }
         }
-        int sortedMax = context.settings().sortedPartitionsMax();
-        if (in.getNewestFirst() && all.size() > sortedMax)
-            throw wrong("newest_first takes at most " + sortedMax + " partitions at a time, not " + all.size());
         return new ArrayList<>(all);
     }
 
     private Source<QueryResponse, NotUsed> together(
-            QueryRequest in,
-            List<TopicPartition> partitions,
-            Function<TopicPartition, Source<QueryResponse, NotUsed>> source) {
-        List<Source<QueryResponse, NotUsed>> each =
-                partitions.stream().map(source).toList();
+            QueryRequest in, List<TopicPartition> partitions, PartitionSource source) {
+        QuerySettings settings = context.settings();
+        if (in.getNewestFirst() && partitions.size() > settings.sortedPartitionsMax())
+            return PagedQuery.source(in, partitions, source, settings);
+        List<Source<QueryResponse, NotUsed>> each = partitions.stream()
+                .map(partition -> source.of(partition, in, settings.leaderWithin()))
+                .toList();
         Source<QueryResponse, NotUsed> all = in.getNewestFirst()
                 ? NewestFirst.of(each)
-                : Source.from(each).flatMapMerge(context.settings().partitionsAtATime(), one -> one);
+                : Source.from(each).flatMapMerge(settings.partitionsAtATime(), one -> one);
         // unsigned: more than there ever are is as good as all
         return in.getMaxRecords() <= 0 ? all : FirstRecords.of(all, in.getMaxRecords());
     }

@@ -22,6 +22,7 @@ import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
@@ -84,6 +85,7 @@ public final class MethodRights {
                     .shows(VisibleParts::grownTopic)
                     .mutates((AddPartitionsRequest in, PartitionCounts counts) ->
                             in.getValidateOnly() ? 0 : counts.added(in.getName(), in.getTotal())),
+            row("Topics/DeleteRecords").needs(DELETE, TOPIC, DeleteRecordsRequest::getName),
             // groups
             row("Groups/List").shows(VisibleParts::groups),
             row("Groups/Describe")
@@ -115,6 +117,8 @@ public final class MethodRights {
             row("Cluster/RemoveNode").needsOnCluster(ALTER),
             row("Cluster/DescribeFolders").needsOnCluster(DESCRIBE).shows(VisibleParts::folders),
             row("Cluster/MoveReplica").needsOnCluster(ALTER),
+            row("Cluster/DescribeConfig").needsOnCluster(DESCRIBE_CONFIGS),
+            row("Cluster/AlterConfig").needsOnCluster(ALTER_CONFIGS).shows(VisibleParts::nodeConfig),
             row("Features/Describe").needsOnCluster(DESCRIBE),
             row("Features/Upgrade").needsOnCluster(ALTER),
             row("Balance/Describe").needsOnCluster(DESCRIBE).shows(VisibleParts::plan),

@@ -62,6 +62,7 @@ final class MonitorRights {
             var shown = group.toBuilder().clearTopics();
             for (TopicLag topic : group.getTopicsList())
                 if (rights.sees(Resource.topic(topic.getTopic()))) shown.addTopics(topic);
+            shown.setTopicsHidden(shown.getTopicsCount() < group.getTopicsCount());
             visible.addGroups(shown);
         }
         return visible.build();

@@ -22,6 +22,7 @@ import akkord.protocol.grpc.v1.ListOpenTransactionsResponse;
 import akkord.protocol.grpc.v1.ListTopicsResponse;
 import akkord.protocol.grpc.v1.ListTransactionsResponse;
 import akkord.protocol.grpc.v1.MemberPartition;
+import akkord.protocol.grpc.v1.NodeConfig;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.TopicDescription;
@@ -141,7 +142,8 @@ final class VisibleParts {
         if (rights.sees(Resource.CLUSTER)) return whole;
         var visible = DescribeClusterResponse.newBuilder()
                 .setClusterId(whole.getClusterId())
-                .setControllerNode(whole.getControllerNode());
+                .setControllerNode(whole.getControllerNode())
+                .setCountsHidden(true);
         for (var node : whole.getNodesList())
             visible.addNodesBuilder()
                     .setId(node.getId())
@@ -151,6 +153,12 @@ final class VisibleParts {
                     .setRack(node.getRack())
                     .setStatus(node.getStatus());
         return visible.build();
+    }
+
+    static NodeConfig nodeConfig(Rights rights, NodeConfig whole) {
+        return rights.allows(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER)
+                ? whole
+                : whole.toBuilder().clearConfig().build();
     }
 
     static DescribeFoldersResponse folders(Rights rights, DescribeFoldersResponse whole) {

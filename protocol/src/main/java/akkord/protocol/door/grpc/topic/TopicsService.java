@@ -20,6 +20,8 @@ import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigResponse;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CreateTopicResponse;
+import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteRecordsResponse;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DeleteTopicResponse;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
@@ -29,6 +31,7 @@ import akkord.protocol.grpc.v1.ListTopicsResponse;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,12 +47,14 @@ public final class TopicsService implements Topics {
     private final TopicCreation creation;
     private final TopicDescriptions descriptions;
     private final LocalLeaders led;
+    private final RecordDeletion deletion;
 
-    public TopicsService(TopicContext context, TopicCreation creation) {
+    public TopicsService(TopicContext context, TopicCreation creation, Function<NodeImage, Topics> peers) {
         this.context = context;
         this.creation = creation;
         this.descriptions = new TopicDescriptions(context);
         this.led = context.leaders();
+        this.deletion = new RecordDeletion(led, peers);
     }
 
     @Override
@@ -115,6 +120,11 @@ public final class TopicsService implements Topics {
                 .thenApply(topic -> AddPartitionsResponse.newBuilder()
                         .setTopic(descriptions.describe(topic))
                         .build());
+    }
+
+    @Override
+    public CompletionStage<DeleteRecordsResponse> deleteRecords(DeleteRecordsRequest in) {
+        return deletion.delete(in);
     }
 
     /** The outcome of a command about one topic, once this node knows of it; a refusal is thrown. */

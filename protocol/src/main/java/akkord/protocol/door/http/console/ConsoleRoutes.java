@@ -16,31 +16,56 @@ import akkord.protocol.door.http.HttpCall;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Route;
 import akkord.protocol.door.http.Schema;
+import akkord.protocol.grpc.v1.AddAclsRequest;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
+import akkord.protocol.grpc.v1.AlterNodeConfigRequest;
+import akkord.protocol.grpc.v1.AlterQuotaRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.Balance;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
+import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeNodeConfigRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.DescribeTransactionRequest;
+import akkord.protocol.grpc.v1.DrainNodeRequest;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.Groups;
+import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
+import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.ListQuotasRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
+import akkord.protocol.grpc.v1.ListTransactionsRequest;
+import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.MeasureGroupsRequest;
 import akkord.protocol.grpc.v1.MeasureNodesRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
 import akkord.protocol.grpc.v1.Monitor;
+import akkord.protocol.grpc.v1.PauseBalanceRequest;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.RemoveAclsRequest;
+import akkord.protocol.grpc.v1.RemoveUserRequest;
+import akkord.protocol.grpc.v1.ResumeBalanceRequest;
 import akkord.protocol.grpc.v1.ScrapeRequest;
+import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
+import akkord.protocol.grpc.v1.SetUserRequest;
+import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.grpc.v1.Transactions;
+import akkord.protocol.grpc.v1.UndrainNodeRequest;
+import akkord.protocol.grpc.v1.UnpinTopicRequest;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,12 +109,19 @@ public final class ConsoleRoutes {
         return List.of(
                 unary(Cluster.class, "Describe", DescribeClusterRequest::getDefaultInstance, Cluster::describe),
                 streaming(Cluster.class, "Watch", WatchClusterRequest::getDefaultInstance, Cluster::watch),
+                unary(
+                        Cluster.class,
+                        "DescribeConfig",
+                        DescribeNodeConfigRequest::getDefaultInstance,
+                        Cluster::describeConfig),
+                unary(Cluster.class, "AlterConfig", AlterNodeConfigRequest::getDefaultInstance, Cluster::alterConfig),
                 unary(Topics.class, "List", ListTopicsRequest::getDefaultInstance, Topics::list),
                 unary(Topics.class, "Describe", DescribeTopicRequest::getDefaultInstance, Topics::describe),
                 unary(Topics.class, "Create", CreateTopicRequest::getDefaultInstance, Topics::create),
                 unary(Topics.class, "Delete", DeleteTopicRequest::getDefaultInstance, Topics::delete),
                 unary(Topics.class, "AlterConfig", AlterTopicConfigRequest::getDefaultInstance, Topics::alterConfig),
                 unary(Topics.class, "AddPartitions", AddPartitionsRequest::getDefaultInstance, Topics::addPartitions),
+                unary(Topics.class, "DeleteRecords", DeleteRecordsRequest::getDefaultInstance, Topics::deleteRecords),
                 unary(Producer.class, "Produce", ProduceRequest::getDefaultInstance, Producer::produce),
                 unary(Fetch.class, "Fetch", FetchRequest::getDefaultInstance, Fetch::fetch),
                 streaming(Query.class, "Query", QueryRequest::getDefaultInstance, Query::query),
@@ -97,6 +129,37 @@ public final class ConsoleRoutes {
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
                 unary(Groups.class, "Delete", DeleteGroupRequest::getDefaultInstance, Groups::delete),
+                unary(Transactions.class, "List", ListTransactionsRequest::getDefaultInstance, Transactions::list),
+                unary(
+                        Transactions.class,
+                        "Describe",
+                        DescribeTransactionRequest::getDefaultInstance,
+                        Transactions::describe),
+                unary(
+                        Transactions.class,
+                        "ListOpen",
+                        ListOpenTransactionsRequest::getDefaultInstance,
+                        Transactions::listOpen),
+                unary(
+                        Transactions.class,
+                        "ForceAbort",
+                        ForceAbortRequest::getDefaultInstance,
+                        Transactions::forceAbort),
+                unary(Balance.class, "Describe", DescribeBalanceRequest::getDefaultInstance, Balance::describe),
+                unary(Balance.class, "Start", StartBalanceRequest::getDefaultInstance, Balance::start),
+                unary(Balance.class, "Pause", PauseBalanceRequest::getDefaultInstance, Balance::pause),
+                unary(Balance.class, "Resume", ResumeBalanceRequest::getDefaultInstance, Balance::resume),
+                unary(Balance.class, "Drain", DrainNodeRequest::getDefaultInstance, Balance::drain),
+                unary(Balance.class, "Undrain", UndrainNodeRequest::getDefaultInstance, Balance::undrain),
+                unary(Balance.class, "Unpin", UnpinTopicRequest::getDefaultInstance, Balance::unpin),
+                unary(Security.class, "ListUsers", ListUsersRequest::getDefaultInstance, Security::listUsers),
+                unary(Security.class, "SetUser", SetUserRequest::getDefaultInstance, Security::setUser),
+                unary(Security.class, "RemoveUser", RemoveUserRequest::getDefaultInstance, Security::removeUser),
+                unary(Security.class, "ListAcls", ListAclsRequest::getDefaultInstance, Security::listAcls),
+                unary(Security.class, "AddAcls", AddAclsRequest::getDefaultInstance, Security::addAcls),
+                unary(Security.class, "RemoveAcls", RemoveAclsRequest::getDefaultInstance, Security::removeAcls),
+                unary(Security.class, "ListQuotas", ListQuotasRequest::getDefaultInstance, Security::listQuotas),
+                unary(Security.class, "AlterQuota", AlterQuotaRequest::getDefaultInstance, Security::alterQuota),
                 unary(Monitor.class, "MeasureNodes", MeasureNodesRequest::getDefaultInstance, Monitor::measureNodes),
                 unary(Monitor.class, "MeasureTopics", MeasureTopicsRequest::getDefaultInstance, Monitor::measureTopics),
                 unary(
