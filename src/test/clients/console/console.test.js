@@ -6,17 +6,24 @@ import { createServer } from 'node:http';
 import { CONSOLE, context, dialog, fill, KAFKA, page, post, press, region, see, step, submit, visit } from './browser.js';
 
 const MARKUP = '<img src=x onerror=document.title=1><b id=planted>';
+/** The id of an open transaction, which has written one record with the key `undecided` to the topic `held`. */
+const { TRANSACTION } = process.env;
 const GROUP = `billing/?#% ${MARKUP}`;
 const ORDER = '{"id":12345678901234567890,"lines":[{"item":"crème"}]}';
 
 const records = page.getByRole('list', { name: 'Records' });
 const kcat = (options, input) => execFileSync('kcat', ['-b', KAFKA, '-q', ...options], { input }).toString();
 const write = (lines, ...options) => kcat(['-P', '-t', 'orders', '-p', '1', '-K', '|', ...options], lines);
+const api = async (method, request = {}) => {
+  const answer = await post(method, JSON.stringify(request));
+  assert.ok(answer.ok, `${method}: ${await answer.clone().text()}`);
+  return answer.json();
+};
 const planted = () => page.locator('#planted, main img').count();
 
 /** Until the records shown are those of these keys. */
 const seeKeys = (...keys) => page.waitForFunction(
-  (wanted) => !document.querySelector('.status').textContent.includes('…')
+  (wanted) => !(document.querySelector('.status')?.textContent ?? '…').includes('…')
     && [...document.querySelectorAll('.records .key')].map((key) => key.textContent).join() === wanted,
   keys.join(),
 );
@@ -141,9 +148,131 @@ step('settings and partitions are changed', async () => {
   await see('in 3 partitions');
 });
 
+step('a topic with more than 100 partitions opens with its newest records', async () => {
+  await api('Topics/Create', { name: 'wide', partitions: 101 });
+  const start = Date.now();
+  for (const [number, partition] of [100, 3, 57, 100].entries()) {
+    await api('Producer/Produce', { topic: 'wide', partition, records: [{ key: btoa(`k${number}`), timestampMs: start + number }] });
+  }
+  await visit('topics/wide');
+  await seeKeys('k3', 'k2', 'k1', 'k0');
+  assert.equal(await page.getByRole('alert').count(), 0);
+  await api('Topics/Delete', { name: 'wide' });
+});
+
+step('a search finds escaped JSON, and ignores case on request', async () => {
+  await api('Topics/Create', { name: 'people', partitions: 1 });
+  kcat(['-P', '-t', 'people', '-K', '|'], 'jose|{"name":"Jos\\u00e9"}\ndavid|שלום, world!\nsara|{"שם":"שרה"}\n');
+  await visit('topics/people/messages?text=José');
+  await seeKeys('jose');
+  assert.equal(await records.locator('mark').innerText(), 'José');
+  await visit('topics/people/messages?text=JOSÉ');
+  await seeKeys();
+  await page.getByLabel('Ignore case').check();
+  await seeKeys('jose');
+});
+
+step('right-to-left text runs right to left, and JSON keeps a name before its value', async () => {
+  await visit('topics/people');
+  await seeKeys('sara', 'david', 'jose');
+  assert.deepEqual(await records.locator('.value').evaluateAll((all) => all.map((one) => getComputedStyle(one).direction)), ['ltr', 'rtl', 'ltr']);
+  const [name, value] = await records.locator('.value bdi').evaluateAll((all) => all.map((one) => one.getBoundingClientRect().x));
+  assert.ok(name < value);
+});
+
+step('a number as key is written, shown and found as a number', async () => {
+  await press('Produce');
+  await fill({ key: '-9007199254740993', value: 'counted' });
+  await dialog.getByLabel('Key as').selectOption('Int64');
+  await submit('Produce');
+  assert.equal(kcat(['-C', '-t', 'people', '-o', '3', '-c', '1', '-s', 'key=>q', '-f', '%k']), '-9007199254740993');
+  await api('Producer/Produce', { topic: 'people', records: [{ key: btoa('\0\0\x12\x67'), headers: [{ name: 'raw', value: '/w==' }] }] });
+  await page.reload();
+  await seeKeys('4711', '-9007199254740993', 'sara', 'david', 'jose');
+  await records.locator('.record-line').first().click();
+  await page.getByRole('link', { name: 'All of this key' }).click();
+  await seeKeys('4711');
+});
+
+step('a record is sent again with the same bytes', async () => {
+  await records.locator('.record-line').click();
+  await press('Send again');
+  await submit('Send');
+  await seeKeys('4711', '4711');
+  const { partitions } = await api('Fetch/Fetch', { partitions: [{ topic: 'people', start: { offset: 4 } }] });
+  const [original, again] = partitions[0].records.map(({ key, value, headers }) => ({ key, value, headers }));
+  assert.deepEqual(again, original);
+});
+
+step('a topic is emptied, and keeps its offsets', async () => {
+  await visit('topics/people');
+  await press('Empty');
+  await fill({ confirmation: 'people' });
+  await submit('Empty');
+  await see('This topic has no records.');
+  assert.match(kcat(['-Q', '-t', 'people:0:-2']), /offset 6\b/);
+});
+
+step('records behind an open transaction are counted, shown on request, and freed by an abort', async () => {
+  kcat(['-P', '-t', 'held', '-K', '|'], 'later|plain\n');
+  await api('Groups/SetOffsets', { name: 'auditors', offsets: [{ topic: 'held' }] });
+  const notice = page.getByRole('note', { name: 'Waiting records' });
+  for (const path of ['groups/auditors', 'topics/held']) {
+    await visit(path);
+    await page.getByRole('heading', { name: path.split('/')[1] }).waitFor();
+    await see(`2 records in held-0 wait behind the open transaction ${TRANSACTION}`, notice);
+  }
+  await see('This topic has no committed records.');
+  await notice.getByRole('link', { name: 'Show uncommitted records' }).click();
+  await seeKeys('later', 'undecided');
+  await visit('topics/held/transactions');
+  await see(TRANSACTION, region('Open transactions'));
+  await visit('transactions');
+  await see('1 open');
+  await page.getByRole('link', { name: TRANSACTION }).click();
+  await see('held-0', region('Partitions'));
+  await press('Abort');
+  await submit('Abort');
+  await see('No partition waits for this transaction.');
+  await visit('topics/held');
+  await seeKeys('later');
+});
+
+step("a node's setting is changed for all nodes, overridden for one, and reset", async () => {
+  await visit('cluster');
+  await region('Nodes').getByRole('link').click();
+  await page.getByRole('searchbox').fill('message.max.bytes');
+  for (const [scope, value] of [['cluster', '2000000'], ['node', '3000000']]) {
+    await press('message.max.bytes');
+    await fill({ value });
+    await dialog.getByLabel('Set for').selectOption(scope);
+    await submit('Save');
+    await page.getByRole('row', { name: new RegExp(`${value}.*${scope}$`) }).waitFor();
+  }
+  await press('message.max.bytes');
+  await dialog.getByLabel('Use the default instead').check();
+  await submit('Save');
+  await page.getByRole('row', { name: /2000000.*cluster$/ }).waitFor();
+});
+
+step('the balancer is paused and resumed, and refuses to drain the only node', async () => {
+  await visit('balance');
+  await press('Pause');
+  await submit('Pause');
+  await press('Resume');
+  assert.equal((await api('Balance/Describe')).paused, true);
+  await submit('Resume');
+  await see('Balanced');
+  await page.getByRole('button', { name: /^Drain node/ }).click();
+  await press('Drain', dialog);
+  await see('add a node first', dialog.getByRole('alert'));
+  await press('Cancel', dialog);
+});
+
 step('no page is wider than a phone', async () => {
   await page.setViewportSize({ width: 360, height: 740 });
   const pages = { cluster: 'free of', topics: GROUP, 'topics/orders': 'hay', groups: GROUP, story: 'topic created' };
+  Object.assign(pages, { transactions: TRANSACTION, balance: 'Nothing needs', 'cluster/1': 'message.max', 'security/quotas': 'no quotas' });
   for (const [path, text] of Object.entries({ ...pages, [`groups/${encodeURIComponent(GROUP)}`]: 'longest pause' })) {
     await visit(path);
     await see(text);

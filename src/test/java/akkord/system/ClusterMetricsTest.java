@@ -1,5 +1,6 @@
 package akkord.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -52,7 +53,22 @@ class ClusterMetricsTest {
             awaitSum(left, "kafka_controller_kafkacontroller_activecontrollercount ", sum -> sum == 1);
             awaitSum(left, "kafka_consumergroup_lag{", sum -> sum == 12);
             awaitTopics(first, "\"offsets\":\"15\"", "\"silentNodes\":[" + lost.nodeId() + "]");
+            theConsolesCallsReachOtherNodes(first, cluster.others(first, lost).get(0), lost);
         }
+    }
+
+    /** Here because this cluster has nodes to forward to, and one that is lost. */
+    private static void theConsolesCallsReachOtherNodes(RunningNode at, RunningNode other, RunningNode lost) {
+        assertThat(post(at, "Cluster/AlterConfig", "{'node':" + other.nodeId() + ",'set':{'message.max.bytes':'7654321'}}"))
+                .startsWith("{\"node\":" + other.nodeId())
+                .contains("\"value\":\"7654321\",\"source\":\"node\"");
+        assertThat(post(at, "Cluster/DescribeConfig", "{}")).contains("message.max.bytes").doesNotContain("7654321");
+        assertThat(post(at, "Cluster/DescribeConfig", "{'node':" + lost.nodeId() + "}"))
+                .contains("node " + lost.nodeId() + " does not answer");
+        assertThat(post(at, "Topics/DeleteRecords", "{'name':'spread','partitions':[1],'beforeOffset':2}"))
+                .isEqualTo("{\"partitions\":[{\"partition\":1,\"logStartOffset\":\"2\"}]}");
+        assertThat(post(at, "Topics/DeleteRecords", "{'name':'spread'}")).doesNotContain("error");
+        awaitTopics(at, "\"offsets\":\"0\"", "\"ledPartitions\":3");
     }
 
     private static void writeFiveAndCommitOne(AkkordClient client, int partition) throws InterruptedException {
@@ -84,7 +100,7 @@ class ClusterMetricsTest {
                 nodes.toArray(RunningNode[]::new));
     }
 
-    private static void awaitTopics(RunningNode at, String... parts) {
+    private static String post(RunningNode at, String method, String json) {
         Debian.needs("curl", "/usr/bin/curl");
         ProcessBuilder curl = new ProcessBuilder(
                 "curl",
@@ -92,11 +108,15 @@ class ClusterMetricsTest {
                 "-H",
                 "Content-Type: application/json",
                 "-d",
-                "{}",
-                "http://" + at.server() + "/console/api/Monitor/MeasureTopics");
+                json.replace('\'', '"'),
+                "http://" + at.server() + "/console/api/" + method);
+        return Ran.of(curl).out();
+    }
+
+    private static void awaitTopics(RunningNode at, String... parts) {
         RunningCluster.await(
                 "the console is told " + List.of(parts),
-                () -> Stream.of(parts).allMatch(Ran.of(curl).out()::contains),
+                () -> Stream.of(parts).allMatch(post(at, "Monitor/MeasureTopics", "{}")::contains),
                 at);
     }
 }

@@ -354,7 +354,9 @@ class CommandLineTest {
                         .succeeded()
                         .out())
                 .containsPattern("1 +0 .*bulk");
-        assertThat(node.run("consume", "together").succeeded().out()).isEmpty();
+        var held = node.run("consume", "together").succeeded();
+        assertThat(held.out()).isEmpty();
+        assertThat(held.err()).contains("2 records in partition 1 wait behind the open transaction \"bulk\"");
 
         // leaves its streams open
         produce.toHandle().destroy();

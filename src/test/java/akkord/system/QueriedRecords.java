@@ -72,6 +72,8 @@ final class QueriedRecords {
                 .isEqualTo("39 38 37 36 35 34 ");
         assertThat(find("searched", "--partition", "1", "--offset", "2..3", "--format", "%o "))
                 .isEqualTo("2 3 ");
+        assertThat(find("searched", "--contains", "VALUE 12 In Z", "--ignore-case"))
+                .isEqualTo("value 12 in zstd\n");
         assertThat(find("searched", "--key", "nobody")).isEmpty();
     }
 
@@ -88,6 +90,7 @@ final class QueriedRecords {
             }
             assertThat(find("undone", "--key", "k")).isEqualTo("committed\n");
             assertThat(find("undone", "--key", "k", "--newest-first")).isEqualTo("committed\n");
+            assertThat(find("undone", "--uncommitted")).isEqualTo("aborted\ncommitted\nopen\n");
             producer.abortTransaction();
         }
     }

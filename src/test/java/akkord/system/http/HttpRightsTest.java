@@ -55,6 +55,7 @@ class HttpRightsTest {
             "POST /console/api/Cluster/Describe",
             "POST /console/api/Topics/List",
             "POST /console/api/Groups/List",
+            "POST /console/api/Transactions/List",
             "POST /console/api/Monitor/MeasureTopics",
             "POST /console/api/Monitor/MeasureGroups");
 

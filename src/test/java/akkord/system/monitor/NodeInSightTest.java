@@ -90,7 +90,20 @@ class NodeInSightTest {
 
     @Test
     void peopleWorkWithTheConsole() {
-        Browser.runs("console.test.js", node, Map.of());
+        String id = "billing/<b id=planted>";
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers", node.kafkaServer(), "transactional.id", id, "transaction.timeout.ms", 900_000);
+        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        try {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("held", "undecided", "in a transaction"));
+            producer.flush();
+            Browser.runs("console.test.js", node, Map.of("TRANSACTION", id));
+        } finally {
+            // The console has aborted the transaction and fenced this producer.
+            producer.close(Duration.ZERO);
+        }
     }
 
     @Test

@@ -21,6 +21,26 @@ export function decode(base64) {
   return { kind: json ? 'json' : 'text', bytes, text, json };
 }
 
+/** The big-endian integer in 4 or 8 bytes, as Kafka's IntegerSerializer and LongSerializer write it; else undefined. */
+export function integerOf(bytes) {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  return bytes.length === 4 ? `${view.getInt32(0)}` : bytes.length === 8 ? `${view.getBigInt64(0)}` : undefined;
+}
+
+/** As `decode`. A key of 4 or 8 bytes that is not printable text has the kind number, and its digits in `number`. */
+export function decodeKey(base64) {
+  const key = decode(base64);
+  const number = key.kind === 'binary' || /[\x00-\x1f]/.test(key.text ?? '') ? integerOf(key.bytes) : undefined;
+  return number === undefined ? key : { kind: 'number', bytes: key.bytes, number };
+}
+
+/** `[encoding, text]` that give a key's bytes again when they are typed into a field of one line. */
+export function typedKey(base64) {
+  const { kind, bytes, text, number } = decodeKey(base64);
+  if (kind === 'number') return [`Int${bytes.length * 8}`, number];
+  return !text || /[\r\n]/.test(text) ? ['Hex', hex(bytes)] : ['Text', text];
+}
+
 function attempt(read) {
   try {
     return read();
@@ -33,6 +53,14 @@ const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode
 
 export const fromText = (text) => toBase64(new TextEncoder().encode(text));
 
+const fromInteger = (bits) => (text) => {
+  const value = /^\s*-?\d{1,19}\s*$/.test(text) ? BigInt(text) : undefined;
+  if (value === undefined || BigInt.asIntN(bits, value) !== value) throw new Error(`Int${bits} is a whole number of at most ${bits} bits.`);
+  const view = new DataView(new ArrayBuffer(8));
+  view.setBigInt64(0, value);
+  return toBase64(new Uint8Array(view.buffer, 8 - bits / 8));
+};
+
 /** From what somebody has typed to base64; each throws a sentence. */
 export const ENCODINGS = {
   Text: fromText,
@@ -40,6 +68,8 @@ export const ENCODINGS = {
     JSON.parse(text);
     return fromText(text);
   },
+  Int32: fromInteger(32),
+  Int64: fromInteger(64),
   Hex(text) {
     const plain = text.replace(/\s/g, '');
     if (plain.length % 2 || /[^0-9a-f]/i.test(plain)) throw new Error('Hex is pairs of the digits 0 to 9 and a to f.');

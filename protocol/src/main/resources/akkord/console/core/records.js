@@ -1,7 +1,7 @@
 // Finds the records of a topic and follows it. A record here is a FetchedRecord with its `partition` and an `id`.
 import { call, stream } from './api.js';
 import { index, sum } from './format.js';
-import { fromText, headersOf } from './payload.js';
+import { ENCODINGS, fromText, headersOf } from './payload.js';
 
 /** What a page holds at most, in characters of base64. */
 const HELD_MAX = 48 << 20;
@@ -14,13 +14,21 @@ const weight = ({ key = '', value = '', headers }) => key.length + value.length 
 const millis = (text) => (text ? new Date(text).getTime() : undefined);
 const isSelective = (filter) => ['text', 'key', 'header', 'since', 'until', 'offset'].some((name) => filter[name]);
 
+export const isUncommitted = (filter) => filter.isolation === 'uncommitted';
+
+/** What a key in a filter can be besides text. */
+export const KEY_ENCODINGS = ['Int32', 'Int64', 'Hex'];
+
 function query(topic, filter) {
   const isPrefix = filter.key?.endsWith('*');
+  const encodeKey = KEY_ENCODINGS.includes(filter.keyAs) ? ENCODINGS[filter.keyAs] : fromText;
   return {
     topics: [{ name: topic, partitions: filter.partition ? [filter.partition] : [] }],
     contains: filter.text ? [fromText(filter.text)] : [],
-    key: filter.key && !isPrefix ? fromText(filter.key) : undefined,
-    keyPrefix: isPrefix ? fromText(filter.key.slice(0, -1)) : undefined,
+    ignoreCase: Boolean(filter.text) && filter.case === 'ignore',
+    uncommitted: isUncommitted(filter),
+    key: filter.key && !isPrefix ? encodeKey(filter.key) : undefined,
+    keyPrefix: isPrefix ? encodeKey(filter.key.slice(0, -1)) : undefined,
     headers: headersOf(filter.header ?? ''),
     sinceMs: millis(filter.since),
     untilMs: millis(filter.until),
@@ -70,9 +78,9 @@ export class Tail {
   async look(signal) {
     const { topics } = await call('Monitor/MeasureTopics', { topic: this.#topic }, signal);
     const grown = [];
-    for (const { partition, logStartOffset, lastStableOffset } of topics[0].partitions) {
+    for (const { partition, logStartOffset, lastStableOffset, highWatermark } of topics[0].partitions) {
       if (this.#filter.partition && +this.#filter.partition !== partition) continue;
-      const end = +lastStableOffset;
+      const end = +(isUncommitted(this.#filter) ? highWatermark : lastStableOffset);
       const from = Math.min(end, Math.max(this.#next.get(partition) ?? end, +logStartOffset));
       this.#next.set(partition, from);
       if (from < end) grown.push({ partition, from, end });
@@ -93,7 +101,8 @@ export class Tail {
       .sort((a, b) => b.end - b.from - (a.end - a.from))
       .map(({ partition }) => ({ topic: this.#topic, partition, start: { offset: starts.get(partition) } }));
     const news = { records: [], skipped: 0 };
-    for (const read of (await call('Fetch/Fetch', { partitions, maxBytes: LOOK_BYTES }, signal)).partitions) {
+    const request = { partitions, maxBytes: LOOK_BYTES, uncommitted: isUncommitted(this.#filter) };
+    for (const read of (await call('Fetch/Fetch', request, signal)).partitions) {
       news.error ??= read.error;
       if (read.error) continue;
       news.records = news.records.concat(read.records.map((record) => placed(read.partition, record)));

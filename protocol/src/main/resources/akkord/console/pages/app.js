@@ -5,21 +5,28 @@ import { go, link, usePlace } from '../core/place.js';
 import { html, render, useEffect, useErrorBoundary, useRef, useState } from '../core/view.js';
 import { Empty, Icon, Problem } from '../parts/basics.js';
 import { open, Overlays } from '../parts/dialog.js';
+import { Balance } from './balance.js';
 import { Cluster } from './cluster.js';
 import { Group } from './group.js';
 import { Groups } from './groups.js';
 import { Jump } from './jump.js';
+import { NodePage } from './node.js';
+import { Security } from './security.js';
 import { SignIn } from './sign-in.js';
 import { Story } from './story.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
+import { Transaction, Transactions } from './transactions.js';
 
 const THEME = 'akkord.theme';
 const SECTIONS = [
-  { id: 'cluster', title: 'Cluster', All: Cluster },
+  { id: 'cluster', title: 'Cluster', All: Cluster, One: NodePage, titleOf: (id) => `Node ${id}` },
   { id: 'topics', title: 'Topics', All: Topics, One: Topic },
   { id: 'groups', title: 'Groups', All: Groups, One: Group },
   { id: 'story', title: 'Story', All: Story },
+  { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
+  { id: 'balance', title: 'Balance', All: Balance },
+  { id: 'security', title: 'Security', All: Security, One: Security, titleOf: () => 'Security' },
 ];
 
 const jump = () => open(html`<${Jump} />`);
@@ -56,7 +63,7 @@ function Frame({ who, onSignOut }) {
   const main = useRef();
   useListener(document, 'keydown', onKey);
   useEffect(() => {
-    document.title = `${name || section?.title || 'No such page'} · Akkord`;
+    document.title = `${(name && (section?.titleOf?.(name) ?? name)) || section?.title || 'No such page'} · Akkord`;
     if (!main.current.contains(document.activeElement)) main.current.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [id, name]);
@@ -67,7 +74,7 @@ function Frame({ who, onSignOut }) {
         <nav aria-label="Sections">
           ${SECTIONS.map((one, at) => html`
             <a href=${link(one.id)} aria-current=${one === section && 'page'} aria-keyshortcuts=${at + 1}>
-              <${Icon} name=${one.id} />${one.title}<kbd aria-hidden="true">${at + 1}</kbd>
+              <${Icon} name=${one.id} /><span>${one.title}</span><kbd aria-hidden="true">${at + 1}</kbd>
             </a>`)}
         </nav>
         <div class="tools">

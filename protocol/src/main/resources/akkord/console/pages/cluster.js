@@ -9,6 +9,14 @@ import { Events } from './story.js';
 
 const STATUS_TONES = { up: 'good', leaving: 'warn' };
 
+/** The nodes, without the zeros that stand for counts which the user may not see. */
+export const visibleNodes = ({ nodes, countsHidden }) =>
+  (countsHidden ? nodes.map((node) => ({ ...node, leaders: undefined, replicas: undefined })) : nodes);
+
+export const NodeStatus = ({ node, cluster }) => html`
+  <${Badge} tone=${STATUS_TONES[node.status] ?? 'bad'}>${node.status}<//>
+  ${node.id === cluster.controllerNode && html`<${Badge} tone="accent">controller<//>`}`;
+
 export function Cluster() {
   const { data: cluster, error } = usePoll('Cluster/Describe');
   const usage = usePoll('Monitor/MeasureNodes', { samples: 180 });
@@ -17,16 +25,17 @@ export function Cluster() {
   const points = useMemo(() => throughput(nodes), [nodes]);
   const now = points.at(-1)?.[1];
   const used = index(nodes, (node) => node.id);
+  const counts = cluster?.countsHidden ? undefined : cluster;
   const note = cluster && html`
     ${!error && nodes && html`<${Health} cluster=${cluster} nodes=${nodes} />`}
-    <span>Akkord ${cluster.version}</span><span class="mono">${cluster.clusterId}</span>`;
+    ${cluster.version && html`<span>Akkord ${cluster.version}</span>`}<span class="mono">${cluster.clusterId}</span>`;
   return html`
     <${Heading} title="Cluster" note=${note} />
     <${Problem} error=${error ?? usage.error} />
     <${Silent} answer=${usage.data} />
     <${Figures} items=${[
       ['Nodes up', count(sum(cluster?.nodes, (node) => node.status === 'up')), cluster && `of ${cluster.nodes.length}`],
-      ['Topics', count(cluster?.topics), cluster && plural(cluster.partitions, 'partition')],
+      ['Topics', count(counts?.topics), counts && plural(counts.partitions, 'partition')],
       ['Stored', bytes(sum(nodes, (node) => node.logBytes)), 'in all replicas'],
       ['Records in', rate(now?.recordsIn), byteRate(now?.bytesIn)],
     ]} />
@@ -37,7 +46,7 @@ export function Cluster() {
       </div>`}
     ${cluster && html`
       <${Card} title="Nodes">
-        <${Table} columns=${columns(cluster)} rows=${cluster.nodes.map((node) => ({ ...used.get(node.id), ...node }))} />
+        <${Table} columns=${columns(cluster)} rows=${visibleNodes(cluster).map((node) => ({ ...used.get(node.id), ...node }))} />
       <//>`}
     ${story.events.length > 0 && html`
       <${Card} title="Lately" aside=${html`<a href=${link('story')}>The whole story</a>`}><${Events} events=${story.events} /><//>`}`;
@@ -81,9 +90,8 @@ const columns = (cluster) => [
     of: (node) => node.id,
     show: (id, node) => html`
       <div class="row">
-        <b>Node ${id}</b>
-        <${Badge} tone=${STATUS_TONES[node.status] ?? 'bad'}>${node.status}<//>
-        ${id === cluster.controllerNode && html`<${Badge} tone="accent">controller<//>`}
+        <a class="title" href=${link('cluster', id)}>Node ${id}</a>
+        <${NodeStatus} node=${node} cluster=${cluster} />
       </div>
       <small>${[`${node.host}:${node.kafkaPort}`, node.rack, node.version].filter(Boolean).join(' · ')}</small>`,
   },
@@ -95,7 +103,7 @@ const columns = (cluster) => [
   {
     title: 'Disks',
     of: (node) => sum(node.folders, (folder) => folder.usableBytes),
-    show: (_, node) => node.folders?.map((folder) => html`<${Disk} folder=${folder} />`),
+    show: (_, node) => node.folders?.map((folder) => html`<${Disk} folder=${folder} />`) ?? '–',
   },
   {
     title: 'Heap',

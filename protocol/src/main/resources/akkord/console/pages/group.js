@@ -7,6 +7,7 @@ import { Badge, Bar, Card, Empty, Figures, Heading, Problem } from '../parts/bas
 import { Chart } from '../parts/chart.js';
 import { Deletion, open } from '../parts/dialog.js';
 import { Table } from '../parts/table.js';
+import { Waiting } from '../parts/waiting.js';
 import { lagText, State, totalLag } from './groups.js';
 import { Reset } from './reset.js';
 import { Sentence } from './story.js';
@@ -21,15 +22,16 @@ const nameOf = (member) => member.instanceId || `${member.clientId}#${member.id.
 
 export function Group({ name }) {
   const { data: described, error } = usePoll('Groups/Describe', { name }, EVERY_MS);
-  const topics = usePoll('Monitor/MeasureGroups', { group: name }, EVERY_MS).data?.groups[0]?.topics;
-  const history = useHistory(topics, totalLag);
+  const measured = usePoll('Monitor/MeasureGroups', { group: name }, EVERY_MS).data?.groups[0];
+  const topics = measured?.topics;
+  const lag = totalLag(measured);
+  const history = useHistory(lag.lag === undefined ? undefined : measured, totalLag);
   const story = useEvents();
   const rebalances = story.events.filter(({ kind, details }) => details.group === name && kind.startsWith('group-rebalance'));
   useEffect(() => void (rebalances.length && refresh()), [rebalances[0]]);
   if (!described) return html`<${Heading} title=${name} within="Groups" /><${Problem} error=${error} />`;
 
   const { group, members, generation, protocol } = described;
-  const lag = totalLag(topics);
   const remove = () => call('Groups/Delete', { name }).then(() => go(link('groups')));
   return html`
     <${Heading} title=${name} within="Groups" note=${html`<${State} state=${group.state} /><span>${group.type} protocol</span>`}>
@@ -39,6 +41,10 @@ export function Group({ name }) {
       <button class="primary" onClick=${() => open(html`<${Reset} name=${name} />`)}>Reset offsets</button>
     <//>
     <${Problem} error=${error} />
+    ${topics?.map(({ topic, positions }) => html`
+      <${Waiting} key=${topic} topic=${topic} backlogs=${positions.filter((position) => position.waiting > 0)}>
+        <small>Members that read only committed records get them when it ends.</small>
+      <//>`)}
     <${Figures} items=${[
       ['Lag', lagText(lag), 'records not read'],
       ['Behind by', duration(lag.lagMs), 'age of the oldest of them'],
@@ -57,7 +63,7 @@ export function Group({ name }) {
         <${Rebalances} events=${rebalances} />
       <//>
     </div>
-    <${Card} title="Offsets"><${Offsets} members=${members} topics=${topics} /><//>`;
+    <${Card} title="Offsets"><${Offsets} members=${members} topics=${topics} isHidden=${measured?.topicsHidden} /><//>`;
 }
 
 const MEMBERS = [
@@ -74,7 +80,7 @@ const MEMBERS = [
 ];
 
 /** Also of partitions that are assigned and have no offset yet. */
-function Offsets({ members, topics }) {
+function Offsets({ members, topics, isHidden }) {
   const rows = index(topics?.flatMap((topic) => topic.positions), placeOf);
   for (const member of members) {
     for (const read of member.partitions) {
@@ -84,15 +90,18 @@ function Offsets({ members, topics }) {
   }
   const largest = most([...rows.values()], (row) => row.lag ?? 0);
   const unread = ({ topic, partition, offset = 0 }) => `${link('topics', topic, 'messages')}?partition=${partition}&offset=${offset}&order=oldest`;
+  const showLag = (lag, { waiting }) => html`
+    ${count(lag)}<${Bar} share=${lag / largest} />${waiting > 0 && html`<small>${count(waiting)} behind a transaction</small>`}`;
   const columns = [
     { title: 'Partition', of: placeOf, show: (place, row) => html`<a class="title" title="What it reads next" href=${unread(row)}>${place}</a>` },
     { title: 'Read by', minor: true, of: (row) => row.readers?.join(', ') ?? '–' },
     { title: 'Offset', number: true, of: (row) => row.offset, show: count },
     { title: 'End', number: true, minor: true, of: (row) => row.endOffset, show: count },
-    { title: 'Lag', number: true, of: (row) => row.endOffset && row.lag, show: (lag) => html`${count(lag)}<${Bar} share=${lag / largest} />` },
+    { title: 'Lag', number: true, of: (row) => row.endOffset && row.lag, show: showLag },
     { title: 'Behind by', number: true, of: (row) => row.endOffset && row.lagMs, show: duration },
   ];
-  return html`<${Table} columns=${columns} rows=${topics && [...rows.values()]} empty="This group has no offsets." />`;
+  const empty = isHidden ? 'You may not see the topics that this group reads.' : 'This group has no offsets.';
+  return html`<${Table} columns=${columns} rows=${topics && [...rows.values()]} empty=${empty} />`;
 }
 
 /** The start of a rebalance is shown only until its end, which tells all. */

@@ -8,14 +8,17 @@ import { Table } from '../parts/table.js';
 const LATE_MS = 60000;
 
 export const lagTone = ({ lag, lagMs, unknown }) => (lagMs >= LATE_MS ? 'warn' : lag > 0 || unknown ? '' : 'good');
-export const lagText = ({ lag, unknown }) => `${unknown ? 'at least ' : ''}${count(lag)}`;
+export const lagText = ({ lag, unknown }) => `${unknown && lag !== undefined ? 'at least ' : ''}${count(lag)}`;
 
 export const State = ({ state }) =>
   html`<${Badge} tone=${{ Stable: 'good', Empty: '' }[state] ?? 'warn'}>${state.replace(/\B([A-Z])/g, ' $1')}<//>`;
 
-/** The lag in several topics as one. */
-export const totalLag = (topics) =>
-  ({ lag: sum(topics, (one) => one.lag), lagMs: most(topics, (one) => one.lagMs), unknown: sum(topics, (one) => one.unknown) });
+/** A GroupLag's topics as one. The lag is not known if the user may see none of them, and a lower bound if only some. */
+export function totalLag({ topics, topicsHidden } = {}) {
+  if (topicsHidden && !topics.length) return {};
+  const unknown = topicsHidden || sum(topics, (one) => one.unknown);
+  return { lag: sum(topics, (one) => one.lag), lagMs: most(topics, (one) => one.lagMs), unknown };
+}
 
 /** From an answer of MeasureGroups: for each topic its groups, those first that lag most. */
 export function readersByTopic(answer) {
@@ -31,7 +34,7 @@ export function readersByTopic(answer) {
 }
 
 export const GROUP_COLUMNS = [
-  { title: 'Group', of: (group) => group.name, show: (name) => html`<a class="title" href=${link('groups', name)}>${name}</a>` },
+  { title: 'Group', of: (group) => group.name, show: (name) => html`<a class="title" href=${link('groups', name)}><bdi>${name}</bdi></a>` },
   { title: 'State', of: (group) => group.state, show: (state) => html`<${State} state=${state} />` },
   { title: 'Type', minor: true, of: (group) => group.type },
   { title: 'Members', number: true, minor: true, of: (group) => group.members, show: count },
@@ -54,7 +57,7 @@ export function Groups() {
   const lags = index(measured.data?.groups, (lag) => lag.group.name);
   const rows = data?.groups
     .filter((group) => matches(group.name, text))
-    .map((group) => ({ ...lags.get(group.name), ...totalLag(lags.get(group.name)?.topics), ...group }));
+    .map((group) => ({ ...lags.get(group.name), ...totalLag(lags.get(group.name)), ...group }));
   return html`
     <${Heading} title="Groups" note=${data && plural(data.groups.length, 'group')} />
     <${Problem} error=${error ?? measured.error} />

@@ -2,17 +2,20 @@ import { call } from '../core/api.js';
 import { byteRate, bytes, count, index, most, plural, rate } from '../core/format.js';
 import { useHistory, usePoll } from '../core/hooks.js';
 import { go, link } from '../core/place.js';
-import { html } from '../core/view.js';
+import { isUncommitted } from '../core/records.js';
+import { html, useState } from '../core/view.js';
 import { Badge, Bar, Card, Field, Figures, Heading, Icon, Problem, Silent } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
 import { Deletion, Dialog, open } from '../parts/dialog.js';
 import { Table } from '../parts/table.js';
+import { backlogsOf, Waiting } from '../parts/waiting.js';
 import { GROUP_COLUMNS, readersByTopic } from './groups.js';
-import { Messages } from './messages.js';
+import { Messages, searchLink } from './messages.js';
 import { Produce } from './produce.js';
 import { Settings } from './settings.js';
+import { OpenTransactions } from './transactions.js';
 
-const TABS = { Messages, Partitions, Readers, Settings };
+const TABS = { Messages, Partitions, Readers, Transactions: OpenTransactions, Settings };
 const DAY_SECONDS = 86400;
 
 export function Topic({ name, tab, query }) {
@@ -28,6 +31,7 @@ export function Topic({ name, tab, query }) {
   const flow = usage?.throughput;
   return html`
     <${Heading} title=${name} within="Topics">
+      <button class="danger" onClick=${() => open(html`<${Emptying} topic=${topic} />`)}>Empty</button>
       <button class="danger" onClick=${() => open(html`<${Deletion} noun="topic" name=${name} loss="all its records" onDelete=${remove} />`)}>
         Delete
       </button>
@@ -41,6 +45,9 @@ export function Topic({ name, tab, query }) {
       ['In', rate(flow?.recordsIn), `${bytes(flow?.bytesIn * DAY_SECONDS)} a day at this rate`],
       ['Out', byteRate(flow?.bytesOut), 'to all readers'],
     ]} />
+    <${Waiting} topic=${name} backlogs=${backlogsOf(usage)}>
+      ${!isUncommitted(query) && html`<a href=${searchLink(topic, { ...query, isolation: 'uncommitted' })}>Show uncommitted records</a>`}
+    <//>
     <nav class="tabs" aria-label="Topic">
       ${Object.keys(TABS).map((title) => html`
         <a href=${link('topics', name, title.toLowerCase())} aria-current=${title === shown && 'page'}>${title}</a>`)}
@@ -91,6 +98,24 @@ function Partitions({ topic, usage, history }) {
       <${Chart} title="Throughput" points=${history} lines=${{ In: 'bytesIn', Out: 'bytesOut' }} format=${byteRate} />
     </div>
     <${Card} title="Partitions" aside=${add}><${Table} columns=${columns} rows=${rows} /><//>`;
+}
+
+function Emptying({ topic: { name, partitions } }) {
+  const [typed, setTyped] = useState();
+  async function empty({ partition }) {
+    const answer = await call('Topics/DeleteRecords', { name, partitions: partition ? [partition] : [] });
+    const failed = answer.partitions.filter((one) => one.error);
+    if (!failed.length) return `${partition ? `${name}-${partition}` : name} is empty.`;
+    const which = `${count(failed.length)} of ${plural(answer.partitions.length, 'partition')}`;
+    throw new Error(`${which} failed. Partition ${failed[0].partition}: ${failed[0].error.message}`);
+  }
+  return html`
+    <${Dialog} title="Empty topic" action="Empty" danger disabled=${typed !== name} onSubmit=${empty}
+        onValues=${(values) => setTyped(values.confirmation)}>
+      <p>This deletes the records of <b>${name}</b>. Its settings stay, and its offsets go on from where they are. It cannot be undone.</p>
+      <${Field} label="Type its name to confirm"><input name="confirmation" /><//>
+      <${Field} label="Partition"><input name="partition" type="number" min="0" max=${partitions.length - 1} placeholder="All" /><//>
+    <//>`;
 }
 
 function MorePartitions({ topic: { name, partitions } }) {

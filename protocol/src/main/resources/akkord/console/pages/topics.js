@@ -41,7 +41,7 @@ const Readers = ({ readers }) => html`
     ${readers.slice(0, READERS_SHOWN).map((reader) => html`
       <a class="badge ${lagTone(reader)}" href=${link('groups', reader.name)}
           title="${plural(reader.lag, 'record')} and ${duration(reader.lagMs)} behind">
-        ${reader.name} <b>${reader.unknown ? '?' : compact(reader.lag)}</b>
+        <bdi>${reader.name}</bdi> <b>${reader.unknown ? '?' : compact(reader.lag)}</b>
       </a>`)}
     ${readers.length > READERS_SHOWN && html`<small>and ${readers.length - READERS_SHOWN} more</small>`}
   </div>`;

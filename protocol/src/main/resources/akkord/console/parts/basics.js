@@ -7,6 +7,9 @@ const ICONS = {
   topics: 'M4 6h10M4 12h16M4 18h13',
   groups: 'M9 11a3 3 0 1 0 0-6 3 3 0 0 0 0 6M3 19c0-6 12-6 12 0M16 5c4 1 4 5 0 6M18 15c2 1 3 2 3 4',
   story: 'M12 20a8 8 0 1 0 0-16 8 8 0 0 0 0 16M12 8v4l3 2',
+  transactions: 'M4 8h15M15 4l4 4-4 4M20 16H5M9 12l-4 4 4 4',
+  balance: 'M12 4v16M8 20h8M5 7h14M5 7l-3 7c2 2 4 2 6 0zM19 7l-3 7c2 2 4 2 6 0z',
+  security: 'M12 3l7 3v6c0 4-3 7-7 9-4-2-7-5-7-9V6z',
   search: 'M10 16a6 6 0 1 0 0-12 6 6 0 0 0 0 12M15 15l5 5',
   theme: 'M19 15A8 8 0 1 1 10 4c-2 7 2 12 9 11',
   leave: 'M10 5H5v14h5M10 12h10M16 8l4 4-4 4',
@@ -33,7 +36,7 @@ export const Heading = ({ title, within, note, children }) => html`
   <header class="heading">
     <div>
       ${within && html`<a class="crumb" href=${link(within.toLowerCase())}>${within}<${Icon} name="next" /></a>`}
-      <h1>${title}</h1>
+      <h1><bdi>${title}</bdi></h1>
       ${note && html`<p class="row quiet">${note}</p>`}
     </div>
     <div class="row">${children}</div>
@@ -57,7 +60,7 @@ export const Bar = ({ share, tone = '' }) =>
 export const Field = ({ label, hint, children }) =>
   html`<label class="field"><span>${label} <small>${hint}</small></span>${children}</label>`;
 
-export const Filter = ({ label, onText }) =>
-  html`<input type="search" aria-label=${label} placeholder=${label} onInput=${(event) => onText(event.target.value)} />`;
+export const Filter = ({ label, text, onText }) => html`
+  <input type="search" dir="auto" aria-label=${label} placeholder=${label} defaultValue=${text} onInput=${(event) => onText(event.target.value)} />`;
 
 export const matches = (text, sought) => text.toLowerCase().includes(sought.trim().toLowerCase());

@@ -69,7 +69,11 @@ export function Deletion({ noun, name, loss, onDelete }) {
   return html`
     <${Dialog} title="Delete ${noun}" action="Delete" danger disabled=${typed !== name} onSubmit=${submit}
         onValues=${(values) => setTyped(values.confirmation)}>
-      <p>This deletes <b>${name}</b> with ${loss}. It cannot be undone.</p>
-      <${Field} label="Type its name to confirm"><input name="confirmation" /><//>
+      <p>This deletes <b><bdi>${name}</bdi></b> with ${loss}. It cannot be undone.</p>
+      <${Field} label="Type its name to confirm"><input name="confirmation" dir="auto" /><//>
     <//>`;
 }
+
+/** Asks once before `onConfirm()`. The children say what will happen, and `done` what has. */
+export const Confirmation = ({ title, action, harmless, done, onConfirm, children }) => html`
+  <${Dialog} title=${title} action=${action} danger=${!harmless} onSubmit=${() => onConfirm().then(() => done)}><p>${children}</p><//>`;

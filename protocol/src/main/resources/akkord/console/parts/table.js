@@ -8,7 +8,7 @@ const names = new Intl.Collator('en', { numeric: true });
 /**
  * Rows that are sorted by a click and shown a hundred at a time; without `rows` they are on their way.
  * A column has a `title`, the value `of(row)` to sort by, and may have `show(value, row)`. One that is a `number` is set to the
- * right, one that is `minor` is left out on a phone.
+ * right, one that is `minor` is left out on a phone. A column of buttons has only a `label` for screen readers, and `show(row)`.
  */
 export function Table({ columns, rows, keyOf = columns[0].of, empty }) {
   const [order, setOrder] = useState({ by: -1 });
@@ -16,13 +16,15 @@ export function Table({ columns, rows, keyOf = columns[0].of, empty }) {
   if (!rows?.length) return html`<${Empty}>${rows ? empty : 'Loading…'}<//>`;
 
   const style = (column) => `${column.number ? 'number' : ''} ${column.minor ? 'minor' : ''}`;
-  const head = (column, at) => html`
+  const head = (column, at) => (column.label ? html`<th aria-label=${column.label} />` : html`
     <th class=${style(column)} aria-sort=${order.by !== at ? 'none' : order.down ? 'descending' : 'ascending'}>
       <button type="button" onClick=${() => setOrder({ by: at, down: order.by === at ? !order.down : column.number })}>
         ${column.title}
       </button>
-    </th>`;
-  const cell = (column, row) => html`<td class=${style(column)}>${column.show ? column.show(column.of(row), row) : column.of(row)}</td>`;
+    </th>`);
+  const cell = (column, row) => (column.label
+    ? html`<td class="actions">${column.show(row)}</td>`
+    : html`<td class=${style(column)}>${column.show ? column.show(column.of(row), row) : column.of(row)}</td>`);
   return html`
     <div class="scroll">
       <table>

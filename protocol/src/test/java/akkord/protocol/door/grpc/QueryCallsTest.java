@@ -142,6 +142,20 @@ class QueryCallsTest {
     }
 
     @Test
+    void theNewestComeFirstOfMorePartitionsThanAreStreamedAtOnce() throws Exception {
+        // 60 topics have 120 partitions, half of them at the other node.
+        QueryRequest.Builder query = QueryRequest.newBuilder().setNewestFirst(true);
+        for (int topic = 0; topic < 60; topic++) {
+            create("wide-" + topic);
+            query.addTopicsBuilder().setName("wide-" + topic);
+        }
+        for (int i = 0; i < 90; i++) produce("wide-" + i * 7 % 20, i % 3 % 2, record(i, "k", "" + i));
+
+        assertThat(values(ask(query), 120))
+                .isEqualTo(IntStream.range(0, 90).mapToObj(i -> "" + (89 - i)).toList());
+    }
+
+    @Test
     void aQueryGoesOnWhereItWasWhenAnotherNodeLeads() throws Exception {
         create("moved");
         for (int i = 0; i < 50; i++) produce("moved", 1, record(i, "k", "" + i));

@@ -54,9 +54,12 @@ final class ClusterDescribeCommand implements Callable<Integer> {
                 cluster.getControllerNode() < 0
                         ? "no controller now"
                         : "controller node " + cluster.getControllerNode());
-        out.println(Quantities.count(cluster.getTopics(), "topic") + ", "
-                + Quantities.count(cluster.getPartitions(), "partition") + ", " + cluster.getOfflinePartitions()
-                + " offline");
+        boolean hidden = cluster.getCountsHidden();
+        if (hidden) out.println("- topics, - partitions, - offline (counts need describe on the cluster)");
+        else
+            out.println(Quantities.count(cluster.getTopics(), "topic") + ", "
+                    + Quantities.count(cluster.getPartitions(), "partition") + ", " + cluster.getOfflinePartitions()
+                    + " offline");
         out.println();
         Table table =
                 new Table("NODE", "STATUS", "HOST", "GRPC", "KAFKA", "CLUSTER", "RACK", "LEADS", "REPLICAS", "VERSION");
@@ -69,8 +72,8 @@ final class ClusterDescribeCommand implements Callable<Integer> {
                     node.getKafkaPort(),
                     node.getClusterPort(),
                     node.getRack().isEmpty() ? "-" : node.getRack(),
-                    node.getLeaders(),
-                    node.getReplicas(),
+                    hidden ? "-" : node.getLeaders(),
+                    hidden ? "-" : node.getReplicas(),
                     node.getVersion());
         table.print(out);
     }
