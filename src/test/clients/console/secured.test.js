@@ -57,7 +57,7 @@ step('counts that a user may not see are dashes, and pages for administrators re
   await api('Groups/SetOffsets', { name: 'audit', offsets: [{ topic: 'salaries' }] });
   await visit('groups/audit');
   await see('You may not see the topics that this group reads.');
-  assert.equal(await figure('Lag'), '–');
+  assert.equal(await figure('Lag'), '–\nrecords not read');
   for (const path of ['security', 'security/acls', 'security/quotas', 'balance', 'cluster/1']) {
     await visit(path);
     await page.reload();

@@ -1,6 +1,7 @@
 package akkord.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -59,10 +60,15 @@ class ClusterMetricsTest {
 
     /** Here because this cluster has nodes to forward to, and one that is lost. */
     private static void theConsolesCallsReachOtherNodes(RunningNode at, RunningNode other, RunningNode lost) {
-        assertThat(post(at, "Cluster/AlterConfig", "{'node':" + other.nodeId() + ",'set':{'message.max.bytes':'7654321'}}"))
+        assertThat(post(
+                        at,
+                        "Cluster/AlterConfig",
+                        "{'node':" + other.nodeId() + ",'set':{'message.max.bytes':'7654321'}}"))
                 .startsWith("{\"node\":" + other.nodeId())
                 .contains("\"value\":\"7654321\",\"source\":\"node\"");
-        assertThat(post(at, "Cluster/DescribeConfig", "{}")).contains("message.max.bytes").doesNotContain("7654321");
+        assertThat(post(at, "Cluster/DescribeConfig", "{}"))
+                .contains("message.max.bytes")
+                .doesNotContain("7654321");
         assertThat(post(at, "Cluster/DescribeConfig", "{'node':" + lost.nodeId() + "}"))
                 .contains("node " + lost.nodeId() + " does not answer");
         assertThat(post(at, "Topics/DeleteRecords", "{'name':'spread','partitions':[1],'beforeOffset':2}"))

@@ -60,7 +60,7 @@ export function Group({ name }) {
       </div>
       <${Card} title="Rebalances">
         <${Problem} error=${story.error} />
-        <${Rebalances} events=${rebalances} />
+        ${story.error?.status !== 403 && html`<${Rebalances} events=${rebalances} />`}
       <//>
     </div>
     <${Card} title="Offsets"><${Offsets} members=${members} topics=${topics} isHidden=${measured?.topicsHidden} /><//>`;
