@@ -49,6 +49,7 @@ class ReleasedDataTest {
                     .isEqualTo(SampleData.JOBS_LEFT);
             byte[] line = "more\n".getBytes(UTF_8);
             node.run(line, "produce", "jobs", "--transactional").refused("akkord cluster upgrade");
+            node.run("query", "jobs", "--uncommitted").refused("akkord cluster upgrade");
             assertThat(node.run("cluster", "upgrade", "--dry-run").succeeded().out())
                     .contains("can go from feature level 1");
             assertThat(node.data().resolve("node.properties")).content().contains("format=1");

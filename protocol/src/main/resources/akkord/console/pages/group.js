@@ -53,7 +53,7 @@ export function Group({ name }) {
     ]} />
     <div class="columns">
       <div class="stack">
-        <${Chart} title="Lag" points=${history} lines=${{ Records: 'lag' }} format=${compact} />
+        ${!(measured && lag.lag === undefined) && html`<${Chart} title="Lag" points=${history} lines=${{ Records: 'lag' }} format=${compact} />`}
         <${Card} title="Members">
           <${Table} columns=${MEMBERS} rows=${members} keyOf=${(member) => member.id} empty="Nobody reads in this group now." />
         <//>

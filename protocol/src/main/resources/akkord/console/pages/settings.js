@@ -12,6 +12,8 @@ function inWords(name, value) {
   return value < 0 || value > Number.MAX_SAFE_INTEGER ? 'no limit' : format(value);
 }
 
+const meaning = (setting) => setting.documentation.replaceAll('`', '');
+
 /** A topic's tab. */
 export const Settings = ({ topic }) => html`
   <${SettingsTable} settings=${topic.config} scopes=${[{ source: 'topic' }]} empty="You may not see the settings of this topic."
@@ -33,7 +35,7 @@ export function SettingsTable({ settings, scopes, onAlter, empty }) {
       of: (setting) => setting.name,
       show: (name, setting) => html`
         ${setting.readOnly ? html`<b class="name">${name}</b>` : html`<button class="title" onClick=${() => change(setting)}>${name}</button>`}
-        <small class="minor">${setting.documentation}</small>`,
+        <small class="minor">${meaning(setting)}</small>`,
     },
     {
       title: 'Value',
@@ -66,12 +68,12 @@ function Change({ setting, scopes, onAlter }) {
   }
   return html`
     <${Dialog} title=${name} action="Save" onSubmit=${save} onValues=${({ value }) => setTyped(value)}>
-      <p class="quiet">${setting.documentation}</p>
+      <p class="quiet">${meaning(setting)}</p>
       <${Field} label="Value" hint=${inWords(name, typed)}><input name="value" defaultValue=${setting.value} /><//>
       ${scopes.length > 1 && html`
         <${Field} label="Set for">
           <select name="scope">
-            ${scopes.map((scope) => html`<option value=${scope.source} defaultSelected=${scope === (current ?? scopes.at(-1))}>${scope.label}</option>`)}
+            ${scopes.map((scope) => html`<option value=${scope.source} defaultSelected=${scope === current}>${scope.label}</option>`)}
           </select>
         <//>`}
       ${current && html`<label class="row"><input type="checkbox" name="inherit" />Use the default instead</label>`}

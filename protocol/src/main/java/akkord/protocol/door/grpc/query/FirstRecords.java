@@ -9,7 +9,7 @@ final class FirstRecords {
 
     private long left;
 
-    private FirstRecords(long max) {
+    FirstRecords(long max) {
         this.left = max;
     }
 
@@ -21,7 +21,7 @@ final class FirstRecords {
                 .mapMaterializedValue(ignored -> NotUsed.getInstance());
     }
 
-    private QueryResponse cut(QueryResponse answer) {
+    QueryResponse cut(QueryResponse answer) {
         if (answer.getRecordsCount() <= left) {
             left -= answer.getRecordsCount();
             return answer;
