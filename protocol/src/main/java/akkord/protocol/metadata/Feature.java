@@ -19,7 +19,8 @@ public enum Feature {
     SECURITY(3, "users, ACLs and quotas"),
     BALANCE(3, "balancing and draining nodes"),
 
-    PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins");
+    PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins"),
+    QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records");
 
     private final int level;
     private final String description;

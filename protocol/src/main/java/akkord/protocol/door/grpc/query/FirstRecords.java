@@ -9,7 +9,7 @@ final class FirstRecords {
 
     private long left;
 
-    private FirstRecords(long max) {
+    FirstRecords(long max) {
         this.left = max;
     }
 
@@ -21,14 +21,17 @@ final class FirstRecords {
                 .mapMaterializedValue(ignored -> NotUsed.getInstance());
     }
 
-    private QueryResponse cut(QueryResponse answer) {
+    QueryResponse cut(QueryResponse answer) {
         if (answer.getRecordsCount() <= left) {
             left -= answer.getRecordsCount();
             return answer;
         }
-        // how far the partitions are is told as of all of these records
+        // Progress would also count the records that are cut off. Only reports of an incomplete search are kept.
         QueryResponse some = QueryResponse.newBuilder()
                 .addAllRecords(answer.getRecordsList().subList(0, (int) left))
+                .addAllProgress(answer.getProgressList().stream()
+                        .filter(progress -> progress.hasError() || progress.getUnreadableBatches() > 0)
+                        .toList())
                 .build();
         left = 0;
         return some;
