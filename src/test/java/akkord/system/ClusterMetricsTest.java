@@ -1,5 +1,7 @@
 package akkord.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -42,6 +44,17 @@ class ClusterMetricsTest {
             awaitSum(all, "kafka_controller_kafkacontroller_globalpartitioncount ", sum -> sum == 3);
             awaitSum(all, "kafka_server_replicamanager_underreplicatedpartitions ", sum -> sum == 0);
             awaitTopics(first, "\"offsets\":\"15\"", "\"silentNodes\":[]");
+            awaitSum(all, "kafka_broker_info{", sum -> sum == 3);
+            awaitSum(all, "kafka_topic_partition_current_offset{", sum -> sum == 15);
+            awaitSum(all, "kafka_topic_partition_in_sync_replica{", sum -> sum == 9);
+            awaitSum(all, "kafka_cluster_partition_replicascount{", sum -> sum == 9);
+            awaitSum(all, "kafka_server_raftmetrics_current_state{current_state=\"leader\"", sum -> sum == 1);
+            awaitSum(all, "kafka_server_raftmetrics_current_state{current_state=\"follower\"", sum -> sum == 2);
+            String firstId = Integer.toString(first.nodeId());
+            RunningCluster.await(
+                    "a node can stop",
+                    () -> first.run("cluster", "can-stop", firstId).exitCode() == 0,
+                    first);
 
             RunningNode lost = cluster.others(first).get(0).kill9();
 
@@ -52,6 +65,11 @@ class ClusterMetricsTest {
             awaitSum(left, "kafka_controller_kafkacontroller_activecontrollercount ", sum -> sum == 1);
             awaitSum(left, "kafka_consumergroup_lag{", sum -> sum == 12);
             awaitTopics(first, "\"offsets\":\"15\"", "\"silentNodes\":[" + lost.nodeId() + "]");
+            awaitSum(left, "kafka_topic_partition_under_replicated_partition{", sum -> sum == 3);
+            awaitSum(left, "kafka_topic_partition_current_offset{", sum -> sum == 15);
+            Akkord.Outcome second = first.run("cluster", "can-stop", firstId);
+            assertThat(second.exitCode()).as("%s", second).isOne();
+            assertThat(second.out()).contains("the journal would have 1 of 3 voters");
         }
     }
 

@@ -43,8 +43,13 @@ class HttpRightsTest {
     private static final String SECRET = "payroll";
 
     private static final String PASSWORD = "a password for tests";
-    private static final Set<String> FOR_ANYBODY =
-            Set.of("GET /health/live", "GET /health/ready", "GET /", "GET /console/{folder}/{file}");
+    private static final Set<String> FOR_ANYBODY = Set.of(
+            "GET /health/live",
+            "GET /health/ready",
+            "GET /health/caught-up",
+            "GET /health/can-stop",
+            "GET /",
+            "GET /console/{folder}/{file}");
 
     /** They leave out what the user may not see. */
     private static final Set<String> FOR_ANY_USER = Set.of(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.system.Akkord;
 import akkord.system.Eventually;
 import akkord.system.RunningNode;
+import akkord.system.kafka.Ran;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.tools.attach.VirtualMachine;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
@@ -150,6 +152,54 @@ class NodeInSightTest {
     }
 
     @Test
+    void theAlertRulesFireAsTheirTestsSayAndNameOnlySeriesThatExist() throws IOException {
+        Path shipped = Akkord.home().resolve("docs/prometheus");
+        promtool("check", "rules", shipped.resolve("alerts.yml"));
+        promtool("check", "config", shipped.resolve("confluent.yml"));
+        promtool("test", "rules", Akkord.home().resolve("src/test/resources/prometheus/alerts-test.yml"));
+        List<String> names = Pattern.compile("\\b(akkord|kafka|process)_\\w+")
+                .matcher(Files.readString(shipped.resolve("alerts.yml")))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        assertThat(names).hasSizeGreaterThan(15);
+        for (String name : names)
+            Eventually.holds(
+                    name + " has data", AT_MOST, () -> !prometheus.query(name).isEmpty());
+    }
+
+    private static void promtool(String command, String subject, Path file) {
+        Ran.of(new ProcessBuilder("/usr/bin/promtool", command, subject, file.toString()))
+                .succeeded();
+    }
+
+    /** Without these series the variables of Strimzi's and Confluent's dashboards stay empty, and so do all their panels. */
+    @Test
+    void theVariablesOfKafkasDashboardsHaveValues() {
+        for (String query : List.of(
+                "kafka_server_kafkaserver_brokerstate == 3",
+                "kafka_broker_info{id='1'} == 1",
+                "kafka_topic_partition_current_offset{topic='counted'} == 10",
+                "kafka_cluster_partition_replicascount{topic='counted'} == 1",
+                "kafka_server_raftmetrics_current_leader == 1",
+                "kafka_server_socket_server_metrics_connection_count{listener='PLAINTEXT'} == 0",
+                "kafka_coordinator_group_groupmetadatamanager_numgroupsempty > 0"))
+            Eventually.holds(query, AT_MOST, () -> !prometheus.query(query).isEmpty());
+    }
+
+    @Test
+    void aSingleNodeHasCaughtUpButCannotStopUnnoticed() {
+        assertThat(Scrape.get("http://" + node.server() + "/health/caught-up").statusCode())
+                .isEqualTo(200);
+        Akkord.Outcome refused = node.run("cluster", "can-stop", "1");
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.out()).contains("partition counted-0 would have 0 of 1 replicas in sync");
+        assertThat(refused.err()).contains("--ignore-low-replication");
+        node.run("cluster", "can-stop", "1", "--ignore-low-replication").succeeded();
+        assertThat(node.run("cluster", "can-stop", "7").err()).contains("no node 7");
+    }
+
+    @Test
     @SuppressWarnings("BanJNDI") // the address is that of the test's own node
     void aClientOfJmxFindsKafkasBeans() throws Exception {
         VirtualMachine process = VirtualMachine.attach(Long.toString(node.pid()));
@@ -187,10 +237,12 @@ class NodeInSightTest {
         List<String> names = Pattern.compile("# TYPE (\\w+?)(_count|_sum)? ")
                 .matcher(Scrape.of(node).text())
                 .results()
-                .map(type -> type.group(1).replaceAll("^kafka_(?!consumergroup)[a-z]+_[a-z]+_([a-z]+).*", "$1"))
+                .map(type -> type.group(1))
+                .filter(name -> !manual.contains("`" + name + "`"))
+                .map(name -> name.replaceAll("^kafka_(?!consumergroup)(?:coordinator_)?[a-z]+_[a-z]+_([a-z]+).*", "$1"))
                 .toList();
         assertThat(names)
-                .hasSizeGreaterThan(50)
+                .hasSizeGreaterThan(30)
                 .filteredOn(name -> !manual.contains("`" + name))
                 .isEmpty();
     }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * The names and the meaning of something that is measured.
  *
  * @param name for Prometheus
- * @param bean for JMX, without the labels; empty where the JVM has a bean of its own for it
+ * @param bean for JMX, without the labels; empty if it is for Prometheus only
  */
 public record Metric(Kind kind, String name, String bean, String help, List<String> labels) {
 
@@ -45,6 +45,11 @@ public record Metric(Kind kind, String name, String bean, String help, List<Stri
         String[] parts = name.split("_", 3);
         String bean = "akkord:type=" + camel(parts[1]) + ",name=" + camel(parts[2]);
         return new Metric(kind, name, bean, help, List.of(labels));
+    }
+
+    /** For Prometheus only: the JVM has a bean of its own for it, or the name is an exporter's. */
+    public static Metric withoutBean(Kind kind, String name, String help, String... labels) {
+        return new Metric(kind, name, "", help, List.of(labels));
     }
 
     private static String camel(String words) {

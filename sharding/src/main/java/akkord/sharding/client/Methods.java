@@ -8,6 +8,8 @@ import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigResponse;
 import akkord.protocol.grpc.v1.BeginTransactionRequest;
 import akkord.protocol.grpc.v1.BeginTransactionResponse;
+import akkord.protocol.grpc.v1.CanStopRequest;
+import akkord.protocol.grpc.v1.CanStopResponse;
 import akkord.protocol.grpc.v1.ClusterEvent;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsResponse;
@@ -99,6 +101,8 @@ public final class Methods {
             DescribeFoldersResponse.getDefaultInstance());
     public static final MethodDescriptor<MoveReplicaRequest, MoveReplicaResponse> MOVE_REPLICA = unary(
             "Cluster/MoveReplica", MoveReplicaRequest.getDefaultInstance(), MoveReplicaResponse.getDefaultInstance());
+    public static final MethodDescriptor<CanStopRequest, CanStopResponse> CAN_STOP =
+            unary("Cluster/CanStop", CanStopRequest.getDefaultInstance(), CanStopResponse.getDefaultInstance());
     public static final MethodDescriptor<DescribeFeaturesRequest, DescribeFeaturesResponse> DESCRIBE_FEATURES = unary(
             "Features/Describe",
             DescribeFeaturesRequest.getDefaultInstance(),

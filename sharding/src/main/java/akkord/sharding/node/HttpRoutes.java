@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The table of all that the gRPC port serves beside gRPC. */
 final class HttpRoutes {
@@ -29,7 +31,12 @@ final class HttpRoutes {
 
     /** Opens the port. The table is made for the first request, so that no start waits for it. */
     static CompletionStage<OpenDoor> open(
-            ActorSystem<?> system, GrpcDoor grpc, String advertisedHost, int port, BooleanSupplier isCutOff) {
+            ActorSystem<?> system,
+            GrpcDoor grpc,
+            String advertisedHost,
+            int port,
+            BooleanSupplier isCutOff,
+            Function<HttpContext, List<Route>> probes) {
         CompletableFuture<Void> stopping = new CompletableFuture<>();
         NodeStop.at(system, NodeStop.Step.DRAIN_DOORS, "HTTP streams", () -> {
             stopping.complete(null);
@@ -37,7 +44,10 @@ final class HttpRoutes {
         });
         HttpContext context =
                 new HttpContext(system, grpc.access(), advertisedHost, port, Version.TEXT, isCutOff, stopping);
-        Supplier<HttpDoor> door = Suppliers.memoize(() -> new HttpDoor(context, all(context)));
+        Supplier<HttpDoor> door = Suppliers.memoize(() -> new HttpDoor(
+                context,
+                Stream.concat(probes.apply(context).stream(), all(context).stream())
+                        .toList()));
         return grpc.open(request -> door.get().answer(request));
     }
 

@@ -20,12 +20,17 @@ import akkord.protocol.door.grpc.DoorContext;
 import akkord.protocol.door.grpc.GrpcDoor;
 import akkord.protocol.door.grpc.OpenDoor;
 import akkord.protocol.door.grpc.access.DoorSecurity;
+import akkord.protocol.door.http.HealthRoutes;
+import akkord.protocol.door.http.HttpContext;
+import akkord.protocol.door.http.Route;
 import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.metadata.CatchUp;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authorization.AclAuthorizer;
@@ -52,6 +57,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -177,10 +184,12 @@ final class NodeStart {
                 coordinators::get);
         NodeImage process = self(addresses, listeners, ofThisProcess.incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
+        CatchUp catchUp = new CatchUp(settings.nodeId());
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
             // before it shows this process, decisions in it were made about a former one
             if (ControlPlane.isShown(image, process)) partitions.imageChanged(image);
+            if (ControlPlane.isShown(image, process)) catchUp.imageChanged(image);
             replicas.imageChanged();
             membership.imageChanged(image);
         });
@@ -220,7 +229,8 @@ final class NodeStart {
                 logs.join(),
                 Version.TEXT,
                 BalancerHost.start(actors, balance),
-                new DoorSecurity(security.grpc(), AclAuthorizer.of(broker, cache), quotas));
+                new DoorSecurity(security.grpc(), AclAuthorizer.of(broker, cache), quotas),
+                () -> control.quorum().latest().voters());
         CompletableFuture<GrpcDoor> grpc = CompletableFuture.supplyAsync(
                 () -> GrpcDoor.prepare(actors, inside, settings.host(), addresses.grpcPort()), BESIDE);
         groups.deadLetters(grpc.thenApply(GrpcDoor::deadLetters));
@@ -263,16 +273,22 @@ final class NodeStart {
         if (logs.join().isRecovered()) ofThisProcess.logsAreWhole();
         BESIDE.execute(() -> tidy(logs.join(), image, control.link(), ofThisProcess));
         LOG.debug("{} partitions are open", opened);
+        IntFunction<List<StopRisk>> stopRisks = inside.stopRisks();
         KafkaDoor kafkaDoor = openDoors(
                 actors,
                 addresses,
                 listeners,
                 partitions,
+                http -> HealthRoutes.ofReplication(http, catchUp, () -> stopRisks.apply(settings.nodeId())),
                 steps.await("making the gRPC port", grpc),
                 steps.await("making the Kafka port", kafka));
         Reporter ofJournal =
                 new JournalMetrics(control.quorum()::latest, data.path().resolve(StartPlan.JOURNAL_FOLDER));
-        List<Reporter> reporters = List.of(kafkaDoor.newMetrics(), events.metrics(), ofJournal);
+        List<Reporter> reporters = List.of(
+                kafkaDoor.newMetrics(),
+                events.metrics(),
+                ofJournal,
+                new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, cache));
         NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", grpc.join().monitor().start(actors, reporters));
         return new Node(settings, addresses, data, actors);
     }
@@ -282,10 +298,11 @@ final class NodeStart {
             Addresses addresses,
             KafkaListeners listeners,
             PartitionPlane partitions,
+            Function<HttpContext, List<Route>> probes,
             GrpcDoor grpc,
             KafkaDoor.Prepared kafka) {
-        CompletionStage<OpenDoor> opening =
-                HttpRoutes.open(actors, grpc, settings.advertisedHost(), addresses.grpcPort(), partitions::isCutOff);
+        CompletionStage<OpenDoor> opening = HttpRoutes.open(
+                actors, grpc, settings.advertisedHost(), addresses.grpcPort(), partitions::isCutOff, probes);
         CompletionStage<KafkaDoor> beside = KafkaPort.open(actors, kafka, listeners);
         OpenDoor door = steps.await("opening the gRPC port", opening);
         NodeStop.at(actors, Step.CLOSE_DOORS, "gRPC port", door::unbind);

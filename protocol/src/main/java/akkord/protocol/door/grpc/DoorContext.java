@@ -9,15 +9,21 @@ import akkord.protocol.door.grpc.access.DoorSecurity;
 import akkord.protocol.door.grpc.access.PeerPorts;
 import akkord.protocol.door.grpc.cluster.ClusterContext;
 import akkord.protocol.door.grpc.service.LocalLeaders;
+import akkord.protocol.door.grpc.service.TopicConfigs;
 import akkord.protocol.door.grpc.topic.TopicContext;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.transaction.TransactionAccess;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /** What the door sees of the node behind it. Each subject is given its own part only. */
 public record DoorContext(
@@ -33,7 +39,8 @@ public record DoorContext(
         LogFolders folders,
         String version,
         BalanceAccess balance,
-        DoorSecurity security) {
+        DoorSecurity security,
+        Supplier<Set<Integer>> journalVoters) {
 
     /** Of a node without a balancer, TLS, credentials, ACLs and quotas. */
     public DoorContext(
@@ -61,7 +68,8 @@ public record DoorContext(
                 folders,
                 version,
                 BalanceAccess.NONE,
-                DoorSecurity.OPEN);
+                DoorSecurity.OPEN,
+                Set::of);
     }
 
     LocalLeaders leaders() {
@@ -81,7 +89,14 @@ public record DoorContext(
     }
 
     ClusterContext forCluster() {
-        return new ClusterContext(nodeId, partitions, metadata, controller, events, folders, version);
+        return new ClusterContext(nodeId, partitions, metadata, controller, events, folders, version, stopRisks());
+    }
+
+    /** The reasons not to stop a node now, by its id. */
+    public IntFunction<List<StopRisk>> stopRisks() {
+        TopicConfigs configs = new TopicConfigs(settings);
+        return node -> StopRisk.of(node, metadata.image(), journalVoters.get(), topic -> configs.of(topic)
+                .minInsyncReplicas());
     }
 
     ShareOffsets shareOffsets() {

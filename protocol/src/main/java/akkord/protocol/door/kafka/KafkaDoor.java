@@ -9,6 +9,7 @@ import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -107,6 +108,10 @@ public final class KafkaDoor {
 
     public int openConnections() {
         return listener.openConnections();
+    }
+
+    Map<String, Integer> openConnectionsByListener() {
+        return listener.openConnectionsByListener();
     }
 
     /** Fetch sessions of the nodes that follow this one. */

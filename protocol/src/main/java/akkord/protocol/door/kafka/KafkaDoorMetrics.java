@@ -59,6 +59,15 @@ final class KafkaDoorMetrics implements Reporter {
                                 "The same of event loops or workers, whichever is less: both handle requests.")
                         .is(Math.min(loopsIdle, workers.read())),
                 Metric.named(Kind.GAUGE, "akkord_kafka_connections", "Open connections to the Kafka port.")
-                        .is(door.openConnections()));
+                        .is(door.openConnections()),
+                Metric.withoutBean(
+                                Kind.GAUGE,
+                                "kafka_server_socket_server_metrics_connection_count",
+                                "Open connections to a listener.",
+                                "listener")
+                        .over(
+                                List.copyOf(door.openConnectionsByListener().entrySet()),
+                                listener -> List.of(listener.getKey()),
+                                Map.Entry::getValue));
     }
 }

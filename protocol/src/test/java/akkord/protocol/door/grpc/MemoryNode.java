@@ -46,6 +46,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,7 +114,8 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                 folders,
                 "9.9.9",
                 BalanceAccess.NONE,
-                secured);
+                secured,
+                Set::of);
     }
 
     MemoryPartition partition(String topic, int number) {

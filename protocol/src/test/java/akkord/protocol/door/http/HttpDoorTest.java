@@ -18,13 +18,22 @@ import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.RecordPosition;
+import akkord.protocol.metadata.CatchUp;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.security.Caller;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -129,6 +138,28 @@ class HttpDoorTest {
 
         isCutOff = false;
         assertThat(status("/health/ready")).isCompletedWithValue(200);
+    }
+
+    @Test
+    void aReadyNodeThatHasNotCaughtUpOrMustWaitToStopSaysSo() {
+        CatchUp catchUp = new CatchUp(1);
+        List<StopRisk> risks = new ArrayList<>(List.of(new StopRisk("a single replica", false)));
+        HttpDoor probed = new HttpDoor(context, HealthRoutes.ofReplication(context, catchUp, () -> risks));
+        Supplier<Stream<Integer>> statuses = () -> Stream.of("ready", "caught-up", "can-stop")
+                .map(probe -> probed.answer(HttpRequest.GET("http://node/health/" + probe))
+                        .toCompletableFuture()
+                        .join()
+                        .status()
+                        .intValue());
+        assertThat(statuses.get()).containsExactly(200, 503, 200);
+
+        NodeImage self = new NodeImage(1, "", "", 0, 0, 0, null, "", NodeStatus.UP);
+        catchUp.imageChanged(MetadataImage.of(1, "cluster", 1, Map.of(1, self), Map.of(), Map.of()));
+        risks.add(new StopRisk("another replica is behind", true));
+        assertThat(statuses.get()).containsExactly(200, 200, 503);
+
+        isCutOff = true;
+        assertThat(statuses.get()).containsExactly(503, 503, 503);
     }
 
     private CompletableFuture<Integer> post(String records) {

@@ -10,10 +10,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cluster",
         description =
-                "Describe the cluster and its disks, watch what happens in it, balance or drain nodes, move replicas among disks, end an upgrade, remove a node that has gone.",
+                "Describe the cluster and its disks, watch what happens in it, check that a node can stop, balance or drain nodes, move replicas among disks, end an upgrade, remove a node that has gone.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             ClusterDescribeCommand.class,
+            ClusterCanStopCommand.class,
             ClusterBalanceCommand.class,
             ClusterDrainCommand.class,
             ClusterFoldersCommand.class,
@@ -33,6 +34,6 @@ public final class ClusterCommand implements Runnable {
         if (self != null)
             throw new ParameterException(
                     self.commandLine(),
-                    "Say what to do with the cluster: describe, balance, drain, folders, move-replica, watch, upgrade or remove-node.");
+                    "Say what to do with the cluster: describe, can-stop, balance, drain, folders, move-replica, watch, upgrade or remove-node.");
     }
 }

@@ -8,6 +8,8 @@ import akkord.protocol.controller.ControllerCommand.UnregisterNode;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.CanStopRequest;
+import akkord.protocol.grpc.v1.CanStopResponse;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterEvent;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
@@ -23,9 +25,11 @@ import akkord.protocol.grpc.v1.WatchClusterRequest;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -38,6 +42,8 @@ public final class ClusterService implements Cluster {
 
     /** How long this node may be behind the controller. */
     private static final Duration SHOWN_WITHIN = Duration.ofSeconds(15);
+
+    private static final int STOP_REASONS_MAX = 100;
 
     private final ClusterContext context;
     private final FolderCalls folders;
@@ -101,6 +107,26 @@ public final class ClusterService implements Cluster {
     public CompletionStage<MoveReplicaResponse> moveReplica(MoveReplicaRequest in) {
         folders.move(in);
         return CompletableFuture.completedFuture(MoveReplicaResponse.getDefaultInstance());
+    }
+
+    @Override
+    public CompletionStage<CanStopResponse> canStop(CanStopRequest in) {
+        if (!context.metadata().image().nodes().containsKey(in.getId()))
+            return CompletableFuture.failedFuture(Status.NOT_FOUND
+                    .withDescription("the cluster has no node " + in.getId())
+                    .asRuntimeException());
+        List<StopRisk> risks = context.stopRisks().apply(in.getId()).stream()
+                .filter(risk -> risk.isTransient() || !in.getIgnoreLowReplication())
+                .toList();
+        return CompletableFuture.completedFuture(CanStopResponse.newBuilder()
+                .setCanStop(risks.isEmpty())
+                .addAllReasons(risks.stream()
+                        .limit(STOP_REASONS_MAX)
+                        .map(StopRisk::reason)
+                        .toList())
+                .setMoreReasons(Math.max(0, risks.size() - STOP_REASONS_MAX))
+                .setTransient(risks.stream().anyMatch(StopRisk::isTransient))
+                .build());
     }
 
     private long offlinePartitions(TopicImage topic) {

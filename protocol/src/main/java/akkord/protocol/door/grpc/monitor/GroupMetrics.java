@@ -1,16 +1,23 @@
 package akkord.protocol.door.grpc.monitor;
 
+import akkord.protocol.group.GroupPhase;
+import akkord.protocol.group.GroupType;
 import akkord.protocol.grpc.v1.GroupLag;
+import akkord.protocol.grpc.v1.GroupSummary;
 import akkord.protocol.grpc.v1.ReadPosition;
 import akkord.protocol.grpc.v1.TopicLag;
 import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.Metric;
 import akkord.protocol.metrics.Metric.Kind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
-/** The lag of groups, under the names of kafka_exporter where that has one. */
+/** The lag of groups, under the names of kafka_exporter where that has one, and their number. */
 final class GroupMetrics {
+
+    private static final List<GroupPhase> COUNTED_PHASES = List.of(
+            GroupPhase.EMPTY, GroupPhase.PREPARING_REBALANCE, GroupPhase.COMPLETING_REBALANCE, GroupPhase.STABLE);
 
     private record Row(List<String> labels, ReadPosition position) {}
 
@@ -40,5 +47,25 @@ final class GroupMetrics {
                         .over(measured, Row::labels, row -> row.position().getLagMs() / 1e3),
                 Metric.named(Kind.GAUGE, "kafka_consumergroup_current_offset", "The committed offset.", labels)
                         .over(rows, Row::labels, row -> row.position().getOffset()));
+    }
+
+    /** As in Kafka, these count the groups of the classic protocol only. */
+    static List<Family> counts(List<GroupLag> groups) {
+        List<String> states = groups.stream()
+                .map(GroupLag::getGroup)
+                .filter(group -> group.getType().equals(GroupType.CLASSIC.text()))
+                .map(GroupSummary::getState)
+                .toList();
+        List<Family> families =
+                new ArrayList<>(List.of(count("", "Classic groups that this node coordinates.", states.size())));
+        for (GroupPhase phase : COUNTED_PHASES)
+            families.add(
+                    count(phase.text(), "Those of them in this state.", Collections.frequency(states, phase.text())));
+        return families;
+    }
+
+    private static Family count(String state, String help, int groups) {
+        return Metric.of(Kind.GAUGE, "kafka.coordinator.group:type=GroupMetadataManager,name=NumGroups" + state, help)
+                .is(groups);
     }
 }

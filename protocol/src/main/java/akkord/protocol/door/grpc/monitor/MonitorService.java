@@ -61,7 +61,11 @@ public final class MonitorService implements Monitor {
         positions = Suppliers.memoize(() -> new PositionLags(context));
         lags = Suppliers.memoize(() -> new GroupLags(context, positions.get(), System::nanoTime));
         sampler = new Sampler(context, throughputs, this::families);
-        reporters.addAll(List.of(new NodeMetrics(context), new ReplicaMetrics(context), new ProcessMetrics()));
+        reporters.addAll(List.of(
+                new NodeMetrics(context),
+                new ReplicaMetrics(context),
+                new ExporterMetrics(context),
+                new ProcessMetrics()));
     }
 
     /**
@@ -98,6 +102,7 @@ public final class MonitorService implements Monitor {
                             List<Family> families = new ArrayList<>();
                             for (Reporter reporter : reporters) families.addAll(reporter.report());
                             families.addAll(GroupMetrics.of(groups));
+                            if (context.settings().groupLag()) families.addAll(GroupMetrics.counts(groups));
                             return families;
                         },
                         context.thread());

@@ -2,6 +2,8 @@ package akkord.protocol.door.grpc.monitor;
 
 import akkord.protocol.grpc.v1.FolderUsage;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.Metric;
@@ -18,6 +20,10 @@ import java.util.stream.Stream;
 /** The node's traffic and disks, and the cluster as a whole where the controller runs. */
 final class NodeMetrics implements Reporter {
 
+    // Values of Kafka's BrokerState. In its other states a node's port is closed.
+    private static final int RUNNING = 3;
+    private static final int PENDING_CONTROLLED_SHUTDOWN = 6;
+
     private final MonitorContext context;
 
     private record Row(List<String> labels, TopicTraffic traffic) {}
@@ -33,9 +39,19 @@ final class NodeMetrics implements Reporter {
                         List.of(context.metadata().image()),
                         image -> List.of(Integer.toString(context.nodeId()), image.clusterId(), context.version()),
                         image -> 1);
-        return Stream.of(List.of(info), traffic(), cluster(), disks())
+        return Stream.of(List.of(info, brokerState()), traffic(), cluster(), disks())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private Family brokerState() {
+        NodeImage self = context.metadata().image().nodes().get(context.nodeId());
+        boolean stops = self != null && self.status() == NodeStatus.LEAVING;
+        return Metric.of(
+                        Kind.GAUGE,
+                        "kafka.server:type=KafkaServer,name=BrokerState",
+                        "3: running. 6: handing over before a stop.")
+                .is(stops ? PENDING_CONTROLLED_SHUTDOWN : RUNNING);
     }
 
     private List<Family> traffic() {

@@ -105,6 +105,18 @@ final class ReplicaMetrics implements Reporter {
                         partition + "UnderReplicated",
                         "1 if led here with a replica out of sync.",
                         row -> row.replica().isUnderReplicated() ? 1 : 0),
+                each(
+                        rows,
+                        partition + "ReplicasCount",
+                        "Replicas if led here, else 0.",
+                        row -> row.replica().leads()
+                                ? row.replica().decided().replicas().size()
+                                : 0),
+                each(
+                        rows,
+                        partition + "InSyncReplicasCount",
+                        "In-sync replicas if led here, else 0.",
+                        row -> row.replica().leads() ? row.replica().inSync() : 0),
                 each(rows, log + "LogEndOffset", "The offset of the next record.", row -> row.replica()
                         .view()
                         .logEndOffset()),

@@ -115,6 +115,7 @@ public final class MethodRights {
             row("Cluster/RemoveNode").needsOnCluster(ALTER),
             row("Cluster/DescribeFolders").needsOnCluster(DESCRIBE).shows(VisibleParts::folders),
             row("Cluster/MoveReplica").needsOnCluster(ALTER),
+            row("Cluster/CanStop").needsOnCluster(DESCRIBE).shows(VisibleParts::stopReasons),
             row("Features/Describe").needsOnCluster(DESCRIBE),
             row("Features/Upgrade").needsOnCluster(ALTER),
             row("Balance/Describe").needsOnCluster(DESCRIBE).shows(VisibleParts::plan),

@@ -6,6 +6,7 @@ import akkord.protocol.grpc.v1.AddPartitionsResponse;
 import akkord.protocol.grpc.v1.AlterTopicConfigResponse;
 import akkord.protocol.grpc.v1.BalanceMove;
 import akkord.protocol.grpc.v1.BalancePlan;
+import akkord.protocol.grpc.v1.CanStopResponse;
 import akkord.protocol.grpc.v1.ConsumeResponse;
 import akkord.protocol.grpc.v1.CreateTopicResponse;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
@@ -161,6 +162,15 @@ final class VisibleParts {
             folder.setFailure(sentence(rights, folder.getFailure()));
         }
         return visible.build();
+    }
+
+    static CanStopResponse stopReasons(Rights rights, CanStopResponse whole) {
+        return whole.toBuilder()
+                .clearReasons()
+                .addAllReasons(whole.getReasonsList().stream()
+                        .map(reason -> sentence(rights, reason))
+                        .toList())
+                .build();
     }
 
     static BalancePlan plan(Rights rights, BalancePlan whole) {

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,7 @@ public final class Listener {
     private final SharedMemory memory;
     private final EventLoopGroup loops;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> connectionsByListener = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
     private final PendingLogins pendingLogins = new PendingLogins();
     private final List<Channel> servers = new CopyOnWriteArrayList<>();
@@ -92,6 +94,7 @@ public final class Listener {
 
     private CompletionStage<Listener> open(Transport transport, ListenerPort port, boolean ofNodes) {
         ListenerSecurity security = port.security();
+        connectionsByListener.put(security.name(), 0);
         ChannelTls tls = security.protocol().isEncrypted() ? new ChannelTls(security) : null;
         if (tls != null)
             LOG.info("listener {} is {}, encrypted by {}", security.name(), security.protocol(), tls.engine());
@@ -150,9 +153,11 @@ public final class Listener {
         Connection connection = new Connection(settings.connection(), services, memory, channel, allocator, login);
         connection.mute(delayNanos.getAsLong());
         connections.add(connection);
+        connectionsByListener.merge(security.name(), 1, Integer::sum);
         channel.closeFuture().addListener(ended -> {
             admission.leave();
             connections.remove(connection);
+            connectionsByListener.merge(security.name(), -1, Integer::sum);
             if (closing && connections.isEmpty()) allEnded.complete(null);
         });
         if (tls == null) channel.config().setRecvByteBufAllocator(allocator);
@@ -203,6 +208,10 @@ public final class Listener {
 
     public int openConnections() {
         return connections.size();
+    }
+
+    public Map<String, Integer> openConnectionsByListener() {
+        return Map.copyOf(connectionsByListener);
     }
 
     /** Accepts and reads nothing more, answers what is under way, then ends; completes when all is closed. */

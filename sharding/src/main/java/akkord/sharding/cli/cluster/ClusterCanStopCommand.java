@@ -1,0 +1,83 @@
+package akkord.sharding.cli.cluster;
+
+import akkord.protocol.grpc.v1.CanStopRequest;
+import akkord.protocol.grpc.v1.CanStopResponse;
+import akkord.sharding.cli.CommandFailedException;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.MessageJson;
+import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.output.Quantities;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.Methods;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord cluster can-stop}. */
+@Command(
+        name = "can-stop",
+        description = "Check that a node can stop now without writes being refused. Exits with 0 only if it can.",
+        footer = {
+            "",
+            "Without the node, each of its partitions must keep min.insync.replicas in sync,",
+            "and the journal a majority of its voters.",
+            "",
+            "Example:",
+            "  until akkord cluster can-stop 3; do sleep 5; done"
+        })
+final class ClusterCanStopCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
+    private OutputFormat output = OutputFormat.TEXT;
+
+    @Option(
+            names = "--ignore-low-replication",
+            description = "Ignore partitions that can never spare a replica, such as those with only one,"
+                    + " and a journal with one voter.")
+    private boolean ignoreLowReplication;
+
+    @Parameters(paramLabel = "N", description = "The node's id.")
+    private int node;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        CanStopResponse answer;
+        try (AkkordClient client = connection.open()) {
+            answer = client.call(
+                    Methods.CAN_STOP,
+                    CanStopRequest.newBuilder()
+                            .setId(node)
+                            .setIgnoreLowReplication(ignoreLowReplication)
+                            .build());
+        }
+        PrintWriter out = Invocation.out(spec);
+        if (output == OutputFormat.JSON) out.println(MessageJson.of(answer));
+        else print(answer, out);
+        out.flush();
+        if (answer.getCanStop()) return 0;
+        throw new CommandFailedException("Node " + node + " cannot stop without writes being refused. "
+                + (answer.getTransient()
+                        ? "Wait until the other nodes are up and in sync."
+                        : "Waiting does not help: add replicas, or accept that with --ignore-low-replication."));
+    }
+
+    private void print(CanStopResponse answer, PrintWriter out) {
+        if (answer.getCanStop()) out.println("Node " + node + " can stop.");
+        answer.getReasonsList().forEach(out::println);
+        if (answer.getMoreReasons() > 0)
+            out.println("and " + Quantities.count(answer.getMoreReasons(), "more partition"));
+    }
+}
