@@ -17,18 +17,76 @@ resources:
   requests: {cpu: 500m, memory: 1Gi}
 
 storage:
+  # May be raised if the class allows volume expansion: a Job then grows the claims.
   size: 20Gi
-  # Default: the cluster's default class.
+  # Default: the cluster's default class. It cannot be changed later.
   className: ""
+  # The size at the first installation. Needed to raise `size` only where Helm cannot read the cluster (`helm template`, Argo CD).
+  initialSize: ""
+
+# How long a deleted or evicted pod keeps serving while its stop would refuse writes. Then it stops anyway. 0: it does not wait.
+stopWaitSeconds: 1800
+
+# A Secret with the key `secret`, by which the nodes authenticate each other. Required with `tls` or `scram`.
+clusterSecretName: ""
+
+tls:
+  # A Secret with tls.key, tls.crt and ca.crt. The certificate must name *.RELEASE-nodes.NAMESPACE.svc.CLUSTER-DOMAIN and the
+  # names that clients use. The nodes pick up a renewed one without a restart.
+  secretName: ""
+  # none, requested or required. Unless it is none, the nodes' certificate must be valid for clients, too.
+  clientAuth: none
+
+scram:
+  # A Secret with the key `password`, of the first user. It turns on logins and ACLs.
+  secretName: ""
+  # That user's name. It is a super user.
+  admin: admin
+
+# A Service for each pod and one to bootstrap from, for clients outside Kubernetes.
+external:
+  enabled: false
+  # LoadBalancer, NodePort, or ClusterIP behind a proxy of yours.
+  type: LoadBalancer
+  # The address of each pod, in order. Without them pod N is RELEASE-N.DOMAIN; a NodePort needs neither, and uses its machine's IP.
+  hosts: []
+  domain: ""
+  # The Kafka port of the Services.
+  port: 9094
+  # With NodePort: the port to bootstrap from. Pod N has this one + 1 + N.
+  nodePort: 30090
+  # Also offers gRPC, HTTP and the console at the bootstrap Service.
+  grpc: false
+  # Of all these Services, and further ones for each pod's, in order.
+  annotations: {}
+  podServiceAnnotations: []
+  loadBalancerSourceRanges: []
+  # Without `scram` or required client certificates, the chart refuses external access unless this is true.
+  allowAnonymous: false
+
+# For the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+  # With `scram`: a Secret with the keys `username` and `password`, of a user who may describe everything.
+  basicAuthSecretName: ""
+  # Further fields of the endpoint, such as metricRelabelings.
+  endpoint: {}
+
+# Further names under which HTTP clients ask for the nodes, such as that of an Ingress. ".example.org": all that end so.
+allowedHosts: []
 
 # Added to application.conf. A change restarts the nodes one by one.
 config: ""
 
-# A Secret whose files appear in /run/secrets/akkord: certificates, the cluster's secret.
+# A Secret whose files appear in /run/secrets/akkord, for settings in `config`.
 secretName: ""
 
-# HTTPS where the gRPC port has TLS.
+# Only for TLS that is set up in `config`: HTTPS, and the paths of a client certificate and its key (PEM) if the port requires one.
 probeScheme: HTTP
+probeCert: ""
+probeKey: ""
 
 # Lets only the nodes reach the cluster port.
 networkPolicy: true

@@ -7,3 +7,53 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- define "akkord.domain" -}}
 {{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
+
+{{- define "akkord.image" -}}
+{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- end }}
+
+{{/* Of all listeners and the gRPC port. */}}
+{{- define "akkord.protocol" -}}
+{{ if .Values.scram.secretName }}SASL_{{ end }}{{ if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
+{{- end }}
+
+{{- define "akkord.scheme" -}}
+{{ if .Values.tls.secretName }}HTTPS{{ else }}{{ .Values.probeScheme }}{{ end }}
+{{- end }}
+
+{{/* The arguments with which curl shows a client certificate; empty if the gRPC port requires none. */}}
+{{- define "akkord.probeCertificate" -}}
+{{- if .Values.probeCert -}}
+--cert {{ .Values.probeCert }} --key {{ .Values.probeKey | default .Values.probeCert }}
+{{- else if eq .Values.tls.clientAuth "required" -}}
+--cert /run/secrets/akkord-tls/tls.crt --key /run/secrets/akkord-tls/tls.key
+{{- end }}
+{{- end }}
+
+{{/* Asks the node in the same pod; a path must follow. The node's certificate does not name 127.0.0.1. */}}
+{{- define "akkord.curl" -}}
+curl --silent --show-error --insecure --noproxy 127.0.0.1 --max-time 2
+{{- with include "akkord.probeCertificate" . }} {{ . }}{{ end }} {{ include "akkord.scheme" . | lower }}://127.0.0.1:8080
+{{- end }}
+
+{{/* The size in the StatefulSet's volumeClaimTemplates, which Kubernetes does not allow to change. */}}
+{{- define "akkord.initialSize" -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name -}}
+{{- if $installed -}}
+{{ (first $installed.spec.volumeClaimTemplates).spec.resources.requests.storage }}
+{{- else -}}
+{{ .Values.storage.initialSize | default .Values.storage.size }}
+{{- end }}
+{{- end }}
+
+{{/* `helm upgrade --reuse-values` ignores values.yaml, so a release of the first chart lacks the later defaults. Every template begins with this. */}}
+{{- define "akkord.addDefaults" -}}
+{{- $defaults := dict "stopWaitSeconds" 1800 "allowedHosts" list "tls" (dict "clientAuth" "none") "scram" (dict "admin" "admin")
+      "serviceMonitor" (dict "interval" "30s" "endpoint" dict)
+      "external" (dict "type" "LoadBalancer" "port" 9094 "nodePort" 30090 "annotations" dict "podServiceAnnotations" list "loadBalancerSourceRanges" list) -}}
+{{- range $key, $default := $defaults }}
+{{- if not (hasKey $.Values $key) }}{{ $_ := set $.Values $key $default }}
+{{- else if kindIs "map" $default }}{{ $_ := merge (get $.Values $key) $default }}
+{{- end }}
+{{- end }}
+{{- end }}

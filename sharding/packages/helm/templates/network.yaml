@@ -1,3 +1,4 @@
+{{- include "akkord.addDefaults" . -}}
 # Where clients begin.
 apiVersion: v1
 kind: Service
@@ -15,7 +16,9 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}-nodes
-  labels: {{- include "akkord.labels" . | nindent 4 }}
+  labels:
+    {{- include "akkord.labels" . | nindent 4 }}
+    app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -36,7 +39,7 @@ spec:
     matchLabels: {{- include "akkord.labels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{port: 9092}, {port: 8080}]
+    - ports: [{port: 9092}, {port: 8080}{{ if .Values.external.enabled }}, {port: 9094}{{ end }}]
     - from:
         - podSelector:
             matchLabels: {{- include "akkord.labels" . | nindent 14 }}

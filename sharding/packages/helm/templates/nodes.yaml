@@ -1,3 +1,6 @@
+{{- include "akkord.addDefaults" . -}}
+{{- $secrets := dict "akkord" .Values.secretName "akkord-tls" .Values.tls.secretName "akkord-admin" .Values.scram.secretName
+      "akkord-cluster" .Values.clusterSecretName -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -6,10 +9,10 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.nodes }}
-  # No node is ready before a majority runs.
+  # No node is ready before a majority runs, so OrderedReady would never get past the first pod.
   podManagementPolicy: Parallel
-  # Time for a restarted node to catch up before the next one stops.
-  minReadySeconds: 30
+  # Time for clients to find a restarted node before the next one stops.
+  minReadySeconds: 10
   selector:
     matchLabels: {{- include "akkord.labels" . | nindent 6 }}
   template:
@@ -19,7 +22,7 @@ spec:
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum | quote }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 120 }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
@@ -40,17 +43,27 @@ spec:
                   matchLabels: {{- include "akkord.labels" . | nindent 20 }}
       containers:
         - name: akkord
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: {{ include "akkord.image" . | quote }}
           command:
             - bash
             - -c
-            - |
-              let "id = ${POD_NAME##*-} + 1"
-              if [ "$id" -le {{ .Values.controllers }} ]; then roles=controller; else roles=; fi
-              exec akkord start --node-id "$id" "-Dakkord.cluster.roles=$roles"
+            - | {{- tpl (.Files.Get "scripts/start.sh") . | trim | nindent 14 }}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            {{- if .Values.external.enabled }}
+            - name: HOST_IP
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            {{- end }}
+            {{- if .Values.tls.secretName }}
+            # For `akkord` commands in the pod.
+            - {name: AKKORD_SERVER, value: "$(POD_NAME).{{ include "akkord.domain" . }}:8080"}
+            - {name: AKKORD_TLS_CA, value: /run/secrets/akkord-tls/ca.crt}
+            {{- end }}
+            {{- if eq .Values.tls.clientAuth "required" }}
+            - {name: AKKORD_TLS_CERT, value: /run/secrets/akkord-tls/tls.crt}
+            - {name: AKKORD_TLS_KEY, value: /run/secrets/akkord-tls/tls.key}
+            {{- end }}
             - name: AKKORD_HEAP
               value: {{ .Values.heap | quote }}
             # A pod comes back under its name with another address.
@@ -60,11 +73,27 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: grpc, containerPort: 8080}
             - {name: cluster, containerPort: 25520}
+            {{- if .Values.external.enabled }}
+            - {name: external, containerPort: 9094}
+            {{- end }}
           # No liveness probe: a node that waits for its cluster has its ports closed, and one that cannot go on ends by itself.
           readinessProbe:
-            httpGet: {path: /health/ready, port: grpc, scheme: {{ .Values.probeScheme }}}
+            {{- if include "akkord.probeCertificate" . }}
+            # The kubelet has no client certificate.
+            exec:
+              command: {{ print (include "akkord.curl" .) "/health/caught-up --fail" | splitList " " | toJson }}
+            {{- else }}
+            httpGet: {path: /health/caught-up, port: grpc, scheme: {{ include "akkord.scheme" . }}}
+            {{- end }}
             periodSeconds: 5
             timeoutSeconds: 3
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - bash
+                  - -c
+                  - | {{- tpl (.Files.Get "scripts/pre-stop.sh") . | trim | nindent 20 }}
           resources: {{ toJson .Values.resources }}
           securityContext:
             readOnlyRootFilesystem: true
@@ -75,17 +104,21 @@ spec:
             - {name: config, mountPath: /etc/akkord/application.conf, subPath: application.conf}
             # The native libraries for sockets and compression are unpacked here.
             - {name: tmp, mountPath: /tmp}
-            {{- if .Values.secretName }}
-            - {name: secrets, mountPath: /run/secrets/akkord, readOnly: true}
+            {{- range $folder, $secret := $secrets }}
+            {{- if $secret }}
+            - {name: {{ $folder }}, mountPath: /run/secrets/{{ $folder }}, readOnly: true}
+            {{- end }}
             {{- end }}
       volumes:
         - name: config
           configMap: {name: {{ .Release.Name }}}
         - name: tmp
           emptyDir: {}
-        {{- with .Values.secretName }}
-        - name: secrets
-          secret: {secretName: {{ quote . }}}
+        {{- range $folder, $secret := $secrets }}
+        {{- if $secret }}
+        - name: {{ $folder }}
+          secret: {secretName: {{ quote $secret }}}
+        {{- end }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:
@@ -96,7 +129,7 @@ spec:
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
-          requests: {storage: {{ .Values.storage.size }}}
+          requests: {storage: {{ include "akkord.initialSize" . }}}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
