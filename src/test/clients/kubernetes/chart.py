@@ -2,7 +2,8 @@
 
     python3 chart.py FOLDER SCENARIO...
 
-FOLDER is an empty one for data and logs. The PATH must have etcd, kube-apiserver, kube-controller-manager and helm.
+FOLDER is an empty one for data and logs. The PATH must have etcd, kube-apiserver, kube-controller-manager and helm. CHART_VALUES may hold
+further values for `helm --set`, such as longer timeouts for a busy machine.
 """
 import collections
 import json
@@ -34,6 +35,12 @@ def ready(cluster, *names):
     return eventually(f"{names} are ready", lambda: all(name in cluster.pods and cluster.pods[name].ready for name in names))
 
 
+def uninstall(cluster, release):
+    """No pod waits in its preStop hook for the others to return."""
+    cluster.helm("uninstall", release)
+    eventually("the pods are gone", lambda: not cluster.get(f"{CORE}/pods")["items"])
+
+
 def storage(cluster):
     """A release of the first chart gets larger claims, and so does a node that is added later. No node runs."""
     def sizes(count, size):
@@ -50,8 +57,7 @@ def storage(cluster):
                  "--set", "external.allowAnonymous=true")
     sizes(4, "30Gi")
     assert cluster.get(f"{CORE}/services/disks-3-external")["spec"]["selector"]["statefulset.kubernetes.io/pod-name"] == "disks-3"
-    cluster.helm("uninstall", "disks")
-    eventually("the pods are gone", lambda: not cluster.get(f"{CORE}/pods")["items"])
+    uninstall(cluster, "disks")
     cluster.runs_nodes = True
 
 
@@ -63,7 +69,7 @@ def names(cluster):
              "plain-0.plain-nodes.default", f"plain-0.plain-nodes.default.svc.{DOMAIN}.", "log.example.org"]
     statuses = {name: cluster.pods["plain-0"].status_of("/topics", "-H", f"Host: {name}:8080") for name in known + ["other.example.org"]}
     assert statuses == {**dict.fromkeys(known, "200"), "other.example.org": "421"}, statuses
-    cluster.helm("uninstall", "plain")
+    uninstall(cluster, "plain")
 
 
 def secured(cluster, nodes=1):
@@ -104,7 +110,7 @@ def secured(cluster, nodes=1):
     endpoint = monitor["endpoints"][0]
     run("curl", "--fail", "--cacert", certificate, "--cert", certificate, "--key", key, "--user", "admin:for-tests",
         f"{endpoint['scheme']}://{endpoint['tlsConfig']['serverName']}:8080{endpoint['path']}")
-    cluster.helm("uninstall", "safe")
+    uninstall(cluster, "safe")
 
 
 def secured_three(cluster):
@@ -133,8 +139,7 @@ class Writer(threading.Thread):
 def rolling(cluster):
     """An eviction, a replica that cannot catch up, an upgrade and a further eviction overlap, and no write is refused."""
     pods = ["akkord-0", "akkord-1", "akkord-2"]
-    values = ["--set", os.environ["CHART_VALUES"]] if "CHART_VALUES" in os.environ else []
-    cluster.helm("install", "akkord", CHART, *values)
+    cluster.helm("install", "akkord", CHART)
     ready(cluster, *pods)
     first = dict(cluster.pods)
     first["akkord-1"].exec("akkord", "topic", "create", "orders", "--partitions", "3")
@@ -150,7 +155,7 @@ def rolling(cluster):
     assert cluster.evict("akkord-1") == 429
     assert first["akkord-1"].exec("akkord", "cluster", "can-stop", "2", check=False).returncode == 1
 
-    cluster.helm("upgrade", "akkord", CHART, "--set", "podAnnotations.version=two", *values)
+    cluster.helm("upgrade", "akkord", CHART, "--set", "podAnnotations.version=two")
     eventually("the controller deletes akkord-2 though akkord-0 is not ready", first["akkord-2"].deleted.is_set)
     written = writer.outcomes["written"]
     eventually("writes go on for more than a round of the preStop hook",
@@ -167,6 +172,7 @@ def rolling(cluster):
     print(dict(writer.outcomes))
     # A client with retries follows a change of leader unnoticed.
     assert set(writer.outcomes) <= {"written", "NOT_LEADER_FOR_PARTITION", "_TRANSPORT"}, writer.outcomes
+    uninstall(cluster, "akkord")
 
 
 def main(folder, *scenarios):

@@ -46,7 +46,7 @@ class Cluster:
         self.addresses = itertools.count(2)
         self.without_replication = set()  # names of pods that are to start with their fetches blocked
         self.runs_nodes = True
-        self.hosts_lock = threading.Lock()
+        self.services = set()
         self.make_machine()
         self.start_control_plane()
         threading.Thread(target=self.watch_pods, daemon=True).start()
@@ -125,7 +125,7 @@ class Cluster:
 
     def helm(self, *arguments, **options):
         if arguments[0] in ("install", "upgrade"):
-            arguments += ("--set", f"clusterDomain={DOMAIN}")
+            arguments += ("--set", f"clusterDomain={DOMAIN}", "--set", os.environ.get("CHART_VALUES", ""))
         return run("helm", "--kubeconfig", self.folder / "kubeconfig", *arguments, **options)
 
     def evict(self, name):
@@ -134,16 +134,20 @@ class Cluster:
 
     def write_hosts(self):
         """In place and at a fixed length, so that no reader sees an empty file."""
-        with self.hosts_lock:
-            lines = ["127.0.0.1 localhost " + os.uname().nodename]
-            lines += [f"{pod.address} {name}.{pod.domain} {pod.domain}" for name, pod in list(self.pods.items()) if pod.domain]
-            file = os.open(self.folder / "hosts", os.O_WRONLY | os.O_CREAT)
-            os.write(file, ("\n".join(lines) + "\n").ljust(4096, "\n").encode())
-            os.close(file)
+        lines = ["127.0.0.1 localhost " + os.uname().nodename]
+        lines += [f"{pod.address} {name}.{pod.domain} {pod.domain if pod.spec['subdomain'] in self.services else ''}"
+                  for name, pod in self.pods.items() if pod.domain]
+        file = os.open(self.folder / "hosts", os.O_WRONLY | os.O_CREAT)
+        os.write(file, ("\n".join(lines) + "\n").ljust(4096, "\n").encode())
+        os.close(file)
 
     def watch_pods(self):
         try:
             while True:
+                services = {service["metadata"]["name"] for service in self.get(f"{CORE}/services")["items"]}
+                if services != self.services:
+                    self.services = services
+                    self.write_hosts()
                 for pod in self.get(f"{CORE}/pods")["items"]:
                     self.sync(pod)
                 time.sleep(0.3)

@@ -238,12 +238,13 @@ class NodeInSightTest {
                 .matcher(Scrape.of(node).text())
                 .results()
                 .map(type -> type.group(1))
-                .filter(name -> !manual.contains("`" + name + "`"))
-                .map(name -> name.replaceAll("^kafka_(?!consumergroup)(?:coordinator_)?[a-z]+_[a-z]+_([a-z]+).*", "$1"))
                 .toList();
         assertThat(names)
-                .hasSizeGreaterThan(30)
+                .hasSizeGreaterThan(50)
                 .filteredOn(name -> !manual.contains("`" + name))
+                .map(name -> name.replaceAll(
+                        "^kafka_(?:coordinator_group|server|controller|cluster|log|network)_[a-z]+_([a-z]+).*", "$1"))
+                .filteredOn(nameOfBean -> !manual.contains("`" + nameOfBean))
                 .isEmpty();
     }
 
