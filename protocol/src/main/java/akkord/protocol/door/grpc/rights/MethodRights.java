@@ -119,6 +119,7 @@ public final class MethodRights {
             row("Cluster/MoveReplica").needsOnCluster(ALTER),
             row("Cluster/DescribeConfig").needsOnCluster(DESCRIBE_CONFIGS),
             row("Cluster/AlterConfig").needsOnCluster(ALTER_CONFIGS).shows(VisibleParts::nodeConfig),
+            row("Cluster/CanStop").needsOnCluster(DESCRIBE).shows(VisibleParts::stopReasons),
             row("Features/Describe").needsOnCluster(DESCRIBE),
             row("Features/Upgrade").needsOnCluster(ALTER),
             row("Balance/Describe").needsOnCluster(DESCRIBE).shows(VisibleParts::plan),
