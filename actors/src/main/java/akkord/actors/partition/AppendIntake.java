@@ -10,9 +10,11 @@ import akkord.actors.partition.core.Preparation;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.persistence.log.producers.ProducerOrder;
 import akkord.protocol.config.TopicSettings;
+import akkord.protocol.partition.Acks;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionCommand.Append;
 import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import java.nio.ByteBuffer;
@@ -161,6 +163,9 @@ final class AppendIntake {
     private Admission admit(PendingAppend append, boolean crowded, Check check) {
         Refusal replicaSays = replica.core().refusals().ofAppend(append.acks(), crowded);
         if (replicaSays != null) return new Admission.Refused(replicaSays);
+        // With acks=all the followers fence a replaced leader.
+        if (append.acks() != Acks.ALL && replica.view.hasLeaseExpired())
+            return new Admission.Refused(LeaderLease.unconfirmed(replica.partition));
         if (append.isInTransaction() && append.transactional() == null) return new Admission.Refused(noId());
         try {
             return check.of(append.bytes(), replica.context.nowMillis());

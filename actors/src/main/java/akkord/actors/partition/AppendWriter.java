@@ -14,6 +14,7 @@ import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.LeaderLease;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -78,7 +79,10 @@ final class AppendWriter {
         for (PendingAppend append : appends) {
             long end = admission.assign(append.bytes(), offset, epoch, nowMillis);
             ProducerVerdict verdict = append.judge(log.producers(), epoch, nowMillis);
-            if (verdict instanceof ProducerVerdict.Refused refused) {
+            if (verdict instanceof ProducerVerdict.Refused && !replica.view.isConfirmedLeader()) {
+                // The producer may have gone on at a new leader, so this log's sequences and epochs prove nothing.
+                append.refuse(LeaderLease.unconfirmed(replica.partition));
+            } else if (verdict instanceof ProducerVerdict.Refused refused) {
                 append.refuseInTransaction(
                         new Refusal(refused.code(), "not appended to " + replica.partition + ": " + refused.what()));
             } else if (verdict instanceof ProducerVerdict.Repeated first) {

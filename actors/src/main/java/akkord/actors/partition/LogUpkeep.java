@@ -7,6 +7,7 @@ import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionCommand.DeleteRecords;
 import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
 import java.io.IOException;
@@ -67,6 +68,8 @@ final class LogUpkeep {
             return new Refusal(
                     ErrorCode.POLICY_VIOLATION,
                     "records of " + replica.partition + " cannot be deleted: its cleanup.policy is compact");
+        if (replica.state().leads() && !replica.view.isConfirmedLeader())
+            return LeaderLease.unconfirmed(replica.partition);
         return replica.core().refusals().ofDeleteRecords(before);
     }
 

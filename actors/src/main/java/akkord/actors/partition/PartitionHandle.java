@@ -2,7 +2,7 @@ package akkord.actors.partition;
 
 import akka.actor.typed.ActorRef;
 import akkord.protocol.metrics.TopicTraffic;
-import akkord.protocol.metrics.Traffic;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionView;
@@ -12,12 +12,12 @@ final class PartitionHandle implements LocalPartition {
 
     private final ActorRef<Object> self;
     private final ActorRef<PartitionCommand> actor;
-    private final Traffic traffic;
+    private final PartitionRegistry registry;
     private volatile PartitionView view;
     private volatile long highWatermarkToKeep;
 
-    PartitionHandle(ActorRef<Object> self, PartitionView view, Traffic traffic) {
-        this.traffic = traffic;
+    PartitionHandle(ActorRef<Object> self, PartitionView view, PartitionRegistry registry) {
+        this.registry = registry;
         this.self = self;
         this.actor = self.narrow();
         this.view = view;
@@ -35,7 +35,12 @@ final class PartitionHandle implements LocalPartition {
 
     @Override
     public TopicTraffic traffic() {
-        return traffic.of(view.partition().topic());
+        return registry.allTraffic().of(view.partition().topic());
+    }
+
+    @Override
+    public LeaderLease lease() {
+        return registry.lease();
     }
 
     /** @param watermarkToKeep how much of the view's high watermark may be written down for the next start */

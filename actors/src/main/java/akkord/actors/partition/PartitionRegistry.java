@@ -2,6 +2,7 @@ package akkord.actors.partition;
 
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metrics.Traffic;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import java.util.Collection;
@@ -19,6 +20,7 @@ public final class PartitionRegistry implements LocalPartitions {
     private final AtomicIntegerArray phases = new AtomicIntegerArray(PartitionPhase.values().length);
 
     private volatile Runnable opened = () -> {};
+    private volatile LeaderLease lease = LeaderLease.UNLIMITED;
 
     /** {@code opened} is run, briefly and by any thread, each time a replica has entered. One listener. */
     public void whenOneOpens(Runnable opened) {
@@ -43,6 +45,15 @@ public final class PartitionRegistry implements LocalPartitions {
     @Override
     public Traffic allTraffic() {
         return traffic;
+    }
+
+    public LeaderLease lease() {
+        return lease;
+    }
+
+    /** Set once, when the node starts to watch its peers. */
+    public void useLease(LeaderLease lease) {
+        this.lease = lease;
     }
 
     /** How many of this node's replicas are in {@code phase}. */

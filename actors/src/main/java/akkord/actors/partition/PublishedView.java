@@ -6,6 +6,7 @@ import akkord.actors.partition.core.ReplicaState;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionView;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ final class PublishedView {
     PublishedView(TopicPartition partition, PartitionRegistry registry, ActorRef<Object> self, ReplicaCore core) {
         this.partition = partition;
         this.registry = registry;
-        this.handle = new PartitionHandle(self, view(core, 0, TopicId.ZERO, null), registry.allTraffic());
+        this.handle = new PartitionHandle(self, view(core, 0, TopicId.ZERO, null), registry);
     }
 
     /** @param log null while it is closed */
@@ -45,6 +46,16 @@ final class PublishedView {
                 lastStableOffset,
                 state.logEndOffset(),
                 log == null ? null : log.reader());
+    }
+
+    /** See {@link LeaderLease#confirms}. */
+    boolean isConfirmedLeader() {
+        return handle.lease().confirms(handle.view());
+    }
+
+    /** See {@link LeaderLease#hasExpired}. */
+    boolean hasLeaseExpired() {
+        return handle.lease().hasExpired(handle.view());
     }
 
     /** From here on anyone may find the replica. */

@@ -14,4 +14,9 @@ public interface LocalPartition {
     default TopicTraffic traffic() {
         return TopicTraffic.UNREPORTED;
     }
+
+    /** The lease of this node, which says whether the role in a view is still valid. */
+    default LeaderLease lease() {
+        return LeaderLease.UNLIMITED;
+    }
 }

@@ -22,4 +22,14 @@ public record FailoverSettings(
                 failover.getDuration("report-retry"),
                 failover.getDuration("return-delay"));
     }
+
+    /**
+     * How long a heartbeat confirms this node's partition leaders: the shortest pause after which a peer can suspect the node, and
+     * at least two intervals, so that a healthy node renews it in time.
+     */
+    Duration lease() {
+        Duration shortestPause = grace.minus(pulseInterval);
+        Duration twoIntervals = pulseInterval.multipliedBy(2);
+        return shortestPause.compareTo(twoIntervals) > 0 ? shortestPause : twoIntervals;
+    }
 }

@@ -62,6 +62,8 @@ public final class FailureReporter {
 
     private record PeerVerdict(int nodeId, Address address, Verdict verdict) implements Command {}
 
+    private record PeerHeartbeat(Pulse.Beat beat) implements Command {}
+
     private record ReportOutcome(Report report, @Nullable Throwable failure) implements Command {}
 
     private record RegistrationOutcome(
@@ -70,7 +72,8 @@ public final class FailureReporter {
     private enum Tick implements Command {
         REPORT_AGAIN,
         RETURN,
-        LOOK_FOR_ABSENT
+        LOOK_FOR_ABSENT,
+        RENEW_LEASE
     }
 
     /**
@@ -80,6 +83,7 @@ public final class FailureReporter {
      * @param suspected told each node that is suspected, at once
      * @param gone told each node whose process has ended, at once
      * @param cutOff told when this node hears most of the others no more, and when it does again
+     * @param lease of this node's partition leaders, which the reporter renews
      */
     public record Surroundings(
             NodeImage self,
@@ -88,7 +92,8 @@ public final class FailureReporter {
             ClusterEvents events,
             IntConsumer suspected,
             IntConsumer gone,
-            Consumer<Boolean> cutOff) {
+            Consumer<Boolean> cutOff,
+            NodeLease lease) {
 
         int nodeId() {
             return self.id();
@@ -102,6 +107,7 @@ public final class FailureReporter {
     private final Cluster cluster;
     private final Suspicions suspicions = new Suspicions();
     private final MajorityContact contact;
+    private final LeaseRules leaseRules;
     private final Map<Address, ActorRef<PeerWatch.Command>> watches = new HashMap<>();
     /** Registered, and no members when last looked. */
     private Set<Integer> absent = Set.of();
@@ -122,6 +128,7 @@ public final class FailureReporter {
         this.settings = settings;
         this.cluster = Cluster.get(context.getSystem());
         this.contact = new MajorityContact(votes(cluster.selfMember()));
+        this.leaseRules = new LeaseRules(votes(cluster.selfMember()), settings.lease(), PeerWatch.nowMillis());
     }
 
     public static Behavior<Command> create(Surroundings around, FailoverSettings settings) {
@@ -134,9 +141,12 @@ public final class FailureReporter {
         ActorRef<ClusterDomainEvent> akka = context.messageAdapter(ClusterDomainEvent.class, MembershipEvent::new);
         cluster.subscriptions().tell(Subscribe.create(akka, ClusterDomainEvent.class));
         timers.startTimerWithFixedDelay(Tick.LOOK_FOR_ABSENT, settings.grace());
+        timers.startTimerWithFixedDelay(Tick.RENEW_LEASE, settings.pulseInterval());
         return Behaviors.receive(Command.class)
                 .onMessage(MembershipEvent.class, news -> onMembershipEvent(news.event()))
                 .onMessage(PeerVerdict.class, this::onPeerVerdict)
+                .onMessage(PeerHeartbeat.class, heartbeat -> onHeartbeat(heartbeat.beat()))
+                .onMessageEquals(Tick.RENEW_LEASE, this::renewLease)
                 .onMessage(ReportOutcome.class, this::onReportOutcome)
                 .onMessage(RegistrationOutcome.class, this::onRegistrationOutcome)
                 .onMessageEquals(News.CONTROLLER_FOUND, this::reportAll)
@@ -160,7 +170,10 @@ public final class FailureReporter {
         if (event instanceof MemberRemoved removed) {
             ActorRef<PeerWatch.Command> watch = watches.remove(removed.member().address());
             if (watch != null) context.stop(watch);
-            NodeRole.nodeId(removed.member()).ifPresent(node -> announceCutOff(contact.removed(node)));
+            NodeRole.nodeId(removed.member()).ifPresent(node -> {
+                announceCutOff(contact.removed(node));
+                leaseRules.removed(node);
+            });
             return akkaSays(removed.member(), NodeStatus.DOWN);
         }
         return Behaviors.same();
@@ -177,12 +190,30 @@ public final class FailureReporter {
         if (node == around.nodeId()) return Behaviors.same();
         suspicions.begunAnew(node);
         silentSinceNanos.remove(node);
-        if (votes(member)) announceCutOff(contact.added(node));
+        if (votes(member)) {
+            announceCutOff(contact.added(node));
+            leaseRules.added(node, PeerWatch.nowMillis());
+        }
         Address address = member.address();
         watches.computeIfAbsent(
                 address,
-                any -> context.spawnAnonymous(PeerWatch.create(address, settings, verdict -> context.getSelf()
-                        .tell(new PeerVerdict(node, address, verdict)))));
+                any -> context.spawnAnonymous(PeerWatch.create(
+                        address,
+                        settings,
+                        verdict -> context.getSelf().tell(new PeerVerdict(node, address, verdict)),
+                        beat -> context.getSelf().tell(new PeerHeartbeat(beat)))));
+        return renewLease();
+    }
+
+    private Behavior<Command> onHeartbeat(Pulse.Beat beat) {
+        Long sentMillis = beat.sentMillis();
+        leaseRules.answered(
+                beat.nodeId(), sentMillis == null ? PeerWatch.nowMillis() : sentMillis, beat.imageVersion());
+        return renewLease();
+    }
+
+    private Behavior<Command> renewLease() {
+        around.lease().renew(leaseRules.confirmedAt(around.cache().image().version(), PeerWatch.nowMillis()));
         return Behaviors.same();
     }
 
@@ -196,13 +227,14 @@ public final class FailureReporter {
         // of a watch that has been stopped
         if (!watches.containsKey(news.address())) return Behaviors.same();
         noteSilence(news);
+        leaseRules.judged(news.nodeId(), news.verdict());
         announceVerdict(news);
         announceCutOff(contact.heard(news.nodeId(), news.verdict()));
         Optional<Report> report = suspicions.evidence(news.nodeId(), news.verdict());
         if (news.verdict() == Verdict.GONE) around.gone().accept(news.nodeId());
         if (news.verdict() != Verdict.FINE) around.suspected().accept(news.nodeId());
         report.ifPresent(this::report);
-        return Behaviors.same();
+        return renewLease();
     }
 
     private static boolean votes(Member member) {
@@ -310,7 +342,7 @@ public final class FailureReporter {
     private Behavior<Command> onImage() {
         if (isMissed() && !timers.isTimerActive(Tick.RETURN))
             timers.startSingleTimer(Tick.RETURN, settings.returnDelay());
-        return Behaviors.same();
+        return renewLease();
     }
 
     private Behavior<Command> onReturn() {

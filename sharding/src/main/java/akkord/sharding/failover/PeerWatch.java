@@ -28,7 +28,7 @@ final class PeerWatch {
 
     private record Closed() implements Command {}
 
-    private record Answered() implements Command {}
+    private record Answered(Pulse.Beat beat) implements Command {}
 
     private enum Tick implements Command {
         PULSE,
@@ -40,6 +40,7 @@ final class PeerWatch {
     private final Address address;
     private final FailoverSettings settings;
     private final Consumer<Verdict> listener;
+    private final Consumer<Pulse.Beat> heartbeats;
     private final PeerEvidence evidence;
     private final ActorRef<Pulse.Beat> beats;
     private @Nullable PeerConnection connection;
@@ -49,7 +50,9 @@ final class PeerWatch {
             TimerScheduler<Command> timers,
             Address address,
             FailoverSettings settings,
-            Consumer<Verdict> listener) {
+            Consumer<Verdict> listener,
+            Consumer<Pulse.Beat> heartbeats) {
+        this.heartbeats = heartbeats;
         this.context = context;
         this.timers = timers;
         this.address = address;
@@ -57,13 +60,18 @@ final class PeerWatch {
         this.listener = listener;
         this.evidence =
                 new PeerEvidence(settings.grace(), settings.pulseInterval(), settings.reconnectInterval(), nowMillis());
-        this.beats = context.messageAdapter(Pulse.Beat.class, beat -> new Answered());
+        this.beats = context.messageAdapter(Pulse.Beat.class, Answered::new);
     }
 
-    /** @param address of a member of the cluster @param listener told whenever the verdict changes; must not block */
-    static Behavior<Command> create(Address address, FailoverSettings settings, Consumer<Verdict> listener) {
+    /**
+     * @param address of a member of the cluster
+     * @param listener told whenever the verdict changes; must not block
+     * @param heartbeats told each response to a heartbeat; must not block
+     */
+    static Behavior<Command> create(
+            Address address, FailoverSettings settings, Consumer<Verdict> listener, Consumer<Pulse.Beat> heartbeats) {
         return Behaviors.supervise(Behaviors.<Command>setup(context -> Behaviors.withTimers(
-                        timers -> new PeerWatch(context, timers, address, settings, listener).begin())))
+                        timers -> new PeerWatch(context, timers, address, settings, listener, heartbeats).begin())))
                 .onFailure(SupervisorStrategy.resume());
     }
 
@@ -75,14 +83,19 @@ final class PeerWatch {
                 .onMessageEquals(Tick.CONNECT, this::connect)
                 .onMessage(ConnectOutcome.class, this::onConnectOutcome)
                 .onMessage(Closed.class, closed -> onClosed())
-                .onMessage(Answered.class, answered -> tellListener(evidence.answered(nowMillis())))
+                .onMessage(Answered.class, answered -> onAnswered(answered.beat()))
                 .onSignal(PostStop.class, stopped -> onStopped())
                 .build();
     }
 
     private Behavior<Command> onPulse() {
-        WellKnown.tell(context.getSystem(), address, Pulse.NAME, new Pulse.Ask(beats));
+        WellKnown.tell(context.getSystem(), address, Pulse.NAME, new Pulse.Ask(nowMillis(), beats));
         return tellListener(evidence.ticked(nowMillis()));
+    }
+
+    private Behavior<Command> onAnswered(Pulse.Beat beat) {
+        heartbeats.accept(beat);
+        return tellListener(evidence.answered(nowMillis()));
     }
 
     private Behavior<Command> connect() {
@@ -120,7 +133,7 @@ final class PeerWatch {
         return Behaviors.same();
     }
 
-    private static long nowMillis() {
+    static long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 }

@@ -3,6 +3,8 @@ package akkord.sharding.failover;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the other nodes that ask whether this one works. It runs where the partitions run, so that a node whose
@@ -16,17 +18,21 @@ public final class Pulse {
     /** Crosses nodes. */
     public sealed interface Message {}
 
-    record Ask(ActorRef<Beat> replyTo) implements Message {}
+    /** @param sentMillis by the sender's clock */
+    record Ask(@Nullable Long sentMillis, ActorRef<Beat> replyTo) implements Message {}
 
-    record Beat(int nodeId) implements Message {}
+    /**
+     * @param sentMillis from the {@link Ask}; null from nodes up to 0.2.0
+     * @param imageVersion of the answering node's metadata; 0 from nodes up to 0.2.0
+     */
+    record Beat(int nodeId, @Nullable Long sentMillis, long imageVersion) implements Message {}
 
     private Pulse() {}
 
-    public static Behavior<Message> create(int nodeId) {
-        Beat beat = new Beat(nodeId);
+    public static Behavior<Message> create(int nodeId, LongSupplier imageVersion) {
         return Behaviors.receive(Message.class)
                 .onMessage(Ask.class, ask -> {
-                    ask.replyTo().tell(beat);
+                    ask.replyTo().tell(new Beat(nodeId, ask.sentMillis(), imageVersion.getAsLong()));
                     return Behaviors.same();
                 })
                 .build();

@@ -17,6 +17,7 @@ import akkord.sharding.event.ClusterLog;
 import akkord.sharding.event.EventExchange;
 import akkord.sharding.failover.FailoverSettings;
 import akkord.sharding.failover.FailureReporter;
+import akkord.sharding.failover.NodeLease;
 import akkord.sharding.failover.Pulse;
 import akkord.sharding.membership.ClusterJoin;
 import akkord.sharding.membership.ForgottenVotes;
@@ -72,7 +73,8 @@ final class MembershipPlane {
     CompletionStage<Boolean> join(DataFolder data, Clock clock) {
         system.systemActorOf(MembershipWatch.create(events.seenByAll()), "membership-watch", Props.empty());
         EventExchange.start(system, events);
-        system.systemActorOf(Pulse.create(settings.nodeId()), Pulse.NAME, Partition.dispatcher());
+        system.systemActorOf(
+                Pulse.create(settings.nodeId(), () -> cache.image().version()), Pulse.NAME, Partition.dispatcher());
         ClusterJoin.Start start =
                 new ClusterJoin.Start(settings.nodeId(), plan.others(), plan.formation(), plan.votesAnew());
         ClusterJoin.Inside inside = new ClusterJoin.Inside(
@@ -136,12 +138,20 @@ final class MembershipPlane {
     /** From now on this node tells of others that are gone, and hands over before it stops. @param self as registered */
     void takePart(NodeImage self, ControlPlane control, PartitionPlane partitions) {
         ReplicatedJournal journal = ReplicatedJournal.get(system);
+        FailoverSettings failover = FailoverSettings.from(effective.getConfig("akkord.failover"));
+        NodeLease lease = new NodeLease(cache, failover);
+        partitions.useLease(lease);
         FailureReporter.Surroundings around = new FailureReporter.Surroundings(
-                self, control.link(), cache, events, control::suspected, journal::nodeIsGone, partitions::cutOff);
-        ActorRef<FailureReporter.Command> started = system.systemActorOf(
-                FailureReporter.create(around, FailoverSettings.from(effective.getConfig("akkord.failover"))),
-                "failureReporter",
-                Props.empty());
+                self,
+                control.link(),
+                cache,
+                events,
+                control::suspected,
+                journal::nodeIsGone,
+                partitions::cutOff,
+                lease);
+        ActorRef<FailureReporter.Command> started =
+                system.systemActorOf(FailureReporter.create(around, failover), "failureReporter", Props.empty());
         failureReporter = started;
         control.link().listen(controller -> started.tell(FailureReporter.News.CONTROLLER_FOUND));
         HandOver ofThisNode = new HandOver(system, self, control.link(), cache, settings.bounds());

@@ -15,6 +15,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.PartitionCommand;
@@ -124,6 +125,10 @@ final class PartitionPlane {
         CompletableFuture<Integer> open = new CompletableFuture<>();
         reconciliation.tell(new Reconciliation.AwaitOpen(image.version(), open));
         return open;
+    }
+
+    void useLease(LeaderLease lease) {
+        context.registry().useLease(lease);
     }
 
     /** See {@link CutOff}. */

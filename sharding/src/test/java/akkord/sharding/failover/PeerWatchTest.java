@@ -39,7 +39,7 @@ class PeerWatchTest {
         FailoverSettings settings = new FailoverSettings(
                 grace, Duration.ofMillis(50), Duration.ofSeconds(5), Duration.ofMillis(50), LONG, LONG);
         Address peer = new Address("akka", "akkord", "127.0.0.1", port);
-        kit.spawn(PeerWatch.create(peer, settings, listener));
+        kit.spawn(PeerWatch.create(peer, settings, listener, beat -> {}));
     }
 
     @Test

@@ -48,6 +48,7 @@ final class LedLogs {
             PartitionView view = partition.view();
             // a new leader's high watermark may still lie below what consumers have read
             if (view.role() != PartitionView.Role.LEADER || !view.knowsCommittedEnd()) continue;
+            if (!partition.lease().confirms(view)) continue;
             response.addLogsBuilder()
                     .setTopicId(view.topicId().toString())
                     .setPartition(view.partition().partition())

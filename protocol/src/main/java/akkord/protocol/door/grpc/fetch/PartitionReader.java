@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.partition.AbortedBatches;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LogAnswer;
 import akkord.protocol.partition.LogReader;
@@ -43,14 +44,14 @@ final class PartitionReader {
         this.decompressedBytesMax = decompressedBytesMax;
     }
 
-    /** Whether an end is asked for of a partition whose new leader does not know yet how far it is committed. */
+    /** Whether an end is asked for of a partition whose leader is new or unconfirmed, and may not know that end yet. */
     boolean isToKnowMore(FetchRequest request) {
         return request.getPartitionsList().stream()
                 .filter(fetch -> request.getUntilEnd() || fetch.getStart().hasLatest())
                 .map(fetch -> led.find(new TopicPartition(fetch.getTopic(), fetch.getPartition())))
                 .filter(Objects::nonNull)
-                .map(LocalPartition::view)
-                .anyMatch(view -> !view.knowsCommittedEnd());
+                .anyMatch(local ->
+                        !local.view().knowsCommittedEnd() || !local.lease().confirms(local.view()));
     }
 
     /** Where {@code fetch} begins. @throws RefusedException the partition cannot be read, or not from there */
@@ -58,9 +59,10 @@ final class PartitionReader {
         TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
         LocalPartition local = led.partition(partition);
         PartitionView view = local.view();
+        if (untilEnd || fetch.getStart().hasLatest() || fetch.getStart().hasTimestampMs()) checkConfirmed(local, view);
         long offset = LogAnswer.of(local, () -> offset(fetch.getStart(), view, isolation.end(view)))
                 .orRefuse(partition);
-        checkRange(partition, offset, view);
+        checkRange(local, offset, view);
         long end = untilEnd ? isolation.end(view) : Long.MAX_VALUE;
         return new FetchPosition(partition, view.topicId(), offset, offset, end, isolation);
     }
@@ -89,7 +91,7 @@ final class PartitionReader {
     private PartitionRead read(FetchPosition from, LocalPartition local, int bytesMax, boolean atLeastOneBatch)
             throws IOException {
         PartitionView view = local.view();
-        checkRange(from.partition(), from.offset(), view);
+        checkRange(local, from.offset(), view);
         PartitionRead.WaitOn waitOn = new PartitionRead.WaitOn(local, view);
         long below = Math.min(from.isolation().end(view), from.end());
         PartitionRecords.Builder records = PartitionRecords.newBuilder()
@@ -241,11 +243,16 @@ final class PartitionReader {
      * Up to the log's end: a leader that has just been elected may learn later than its readers how far it is
      * committed, and whoever is ahead of it has only to wait.
      */
-    private static void checkRange(TopicPartition partition, long offset, PartitionView view) {
+    private static void checkRange(LocalPartition local, long offset, PartitionView view) {
         if (offset >= view.logStartOffset() && offset <= view.logEndOffset()) return;
+        checkConfirmed(local, view);
         throw new RefusedException(
                 ErrorCode.OFFSET_OUT_OF_RANGE,
-                "offset " + offset + " is out of range: partition " + partition + " holds " + view.logStartOffset()
-                        + " up to " + view.highWatermark());
+                "offset " + offset + " is out of range: partition " + view.partition() + " holds "
+                        + view.logStartOffset() + " up to " + view.highWatermark());
+    }
+
+    private static void checkConfirmed(LocalPartition local, PartitionView view) {
+        if (!local.lease().confirms(view)) throw new RefusedException(LeaderLease.unconfirmed(view.partition()));
     }
 }

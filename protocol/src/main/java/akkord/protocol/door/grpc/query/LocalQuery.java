@@ -73,18 +73,21 @@ final class LocalQuery {
                 () -> {
                     LocalPartition local = context.leaders().partition(partition);
                     QueryResponse answer =
-                            LogAnswer.of(local, () -> step(local.view())).orRefuse(partition);
+                            LogAnswer.of(local, () -> step(local)).orRefuse(partition);
                     return Optional.of(Pair.create(answer.getProgress(0).getEnd(), answer));
                 },
                 context.readers());
     }
 
-    private QueryResponse step(PartitionView view) throws IOException {
+    private QueryResponse step(LocalPartition local) throws IOException {
+        PartitionView view = local.view();
+        // the first step fixes where the query ends
+        boolean unconfirmed = search == null && !local.lease().confirms(view);
         LogReader log = view.log();
         long readable = view.lastStableOffset();
         boolean isToKnowMore =
                 !view.knowsCommittedEnd() || (request.getBelowIsCommitted() && readable < request.getBelowOffset());
-        if (log == null || isToKnowMore || !view.topicId().equals(topicId))
+        if (log == null || unconfirmed || isToKnowMore || !view.topicId().equals(topicId))
             throw new RefusedException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "it is not known yet what is committed of " + partition + "; retry");

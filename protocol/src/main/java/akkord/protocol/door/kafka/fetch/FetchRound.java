@@ -98,7 +98,7 @@ public final class FetchRound {
         int atMost = terms.roomFor(wanted, bytes);
         LogAnswer<LogSlice> answer = leader.ask(() -> slice(leader, wanted.fetchOffset(), atMost, data));
         if (answer instanceof LogAnswer.Given<LogSlice> given) take(given.value(), data);
-        else if (answer instanceof LogAnswer.OutOfRange) refuse(data, Errors.OFFSET_OUT_OF_RANGE);
+        else if (answer instanceof LogAnswer.OutOfRange) refuse(data, leader.finalError(Errors.OFFSET_OUT_OF_RANGE));
         else refuse(data, Errors.KAFKA_STORAGE_ERROR);
     }
 
@@ -137,11 +137,15 @@ public final class FetchRound {
         if (wanted.lastFetchedEpoch() < 0) return false;
         LogReader.EpochEnd end = OffsetForLeaderEpochHandler.end(leader, wanted.lastFetchedEpoch());
         if (end.equals(LogReader.EpochEnd.UNKNOWN)) {
-            refuse(data, Errors.OFFSET_OUT_OF_RANGE);
+            refuse(data, leader.finalError(Errors.OFFSET_OUT_OF_RANGE));
             return true;
         }
         boolean cut = end.leaderEpoch() < wanted.lastFetchedEpoch() || end.endOffset() < wanted.fetchOffset();
         if (!cut) return false;
+        if (!leader.isConfirmed()) {
+            refuse(data, Errors.NOT_LEADER_OR_FOLLOWER);
+            return true;
+        }
         failed = true;
         data.divergingEpoch().setEpoch(end.leaderEpoch()).setEndOffset(end.endOffset());
         return true;

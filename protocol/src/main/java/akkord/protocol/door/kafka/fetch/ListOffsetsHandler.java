@@ -70,7 +70,7 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData>
             byte isolation,
             short version,
             ListOffsetsPartitionResponse slot) {
-        Leaders.Found found = leaders.find(name, wanted.currentLeaderEpoch());
+        Leaders.Found found = leaders.findConfirmed(name, wanted.currentLeaderEpoch());
         if (found instanceof Leaders.Found.Refused refused)
             slot.setErrorCode(refused.why().code());
         if (!(found instanceof Leaders.Found.Leader leader)) return;

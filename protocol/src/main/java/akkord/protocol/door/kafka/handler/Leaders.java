@@ -31,6 +31,16 @@ public final class Leaders {
             public <T> LogAnswer<T> ask(LogAnswer.Question<T> question) {
                 return LogAnswer.of(partition, question);
             }
+
+            /** {@code error}, which clients take as final, or a retriable one if another node may lead by now. */
+            public Errors finalError(Errors error) {
+                return isConfirmed() ? error : Errors.NOT_LEADER_OR_FOLLOWER;
+            }
+
+            /** See {@link akkord.protocol.partition.LeaderLease#confirms}. */
+            public boolean isConfirmed() {
+                return partition.lease().confirms(view);
+            }
         }
 
         record Refused(Errors why) implements Found {}
@@ -52,6 +62,13 @@ public final class Leaders {
         if (view.role() != PartitionView.Role.LEADER || log == null)
             return new Found.Refused(Errors.NOT_LEADER_OR_FOLLOWER);
         return new Found.Leader(local, view, log);
+    }
+
+    /** As {@link #find(TopicPartition, int)}, for requests whose response is wrong if another node leads by now. */
+    public Found findConfirmed(TopicPartition partition, int epoch) {
+        Found found = find(partition, epoch);
+        boolean unconfirmed = found instanceof Found.Leader leader && !leader.isConfirmed();
+        return unconfirmed ? new Found.Refused(Errors.NOT_LEADER_OR_FOLLOWER) : found;
     }
 
     /** As {@link #find(TopicPartition, int)}, and the replica must be of the topic with this id, if one is given. */

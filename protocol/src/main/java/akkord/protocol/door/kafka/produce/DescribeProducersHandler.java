@@ -47,7 +47,7 @@ final class DescribeProducersHandler implements RequestHandler<DescribeProducers
     }
 
     private void describe(TopicPartition name, PartitionResponse slot, Runnable oneLess) {
-        Leaders.Found found = leaders.find(name, Leaders.ANY_EPOCH);
+        Leaders.Found found = leaders.findConfirmed(name, Leaders.ANY_EPOCH);
         if (found instanceof Leaders.Found.Leader leader) {
             leader.partition().actor().tell(new DescribeProducers(result -> {
                 fill(slot, result);

@@ -1,0 +1,66 @@
+package akkord.sharding.failover;
+
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.partition.LeaderLease;
+import akkord.protocol.partition.PartitionView;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The lease of this node's partition leaders. The {@link FailureReporter} renews it by {@link LeaseRules}; any thread reads it. */
+public final class NodeLease implements LeaderLease {
+
+    private static final long FOR_EVER = Long.MAX_VALUE;
+
+    private final MetadataCache metadata;
+    private final long leaseMillis;
+    private final long expiryMillis;
+    private final LongSupplier clockMillis;
+    private volatile long confirmedMillis = FOR_EVER;
+
+    public NodeLease(MetadataCache metadata, FailoverSettings settings) {
+        this(metadata, settings, PeerWatch::nowMillis);
+    }
+
+    NodeLease(MetadataCache metadata, FailoverSettings settings, LongSupplier clockMillis) {
+        this.metadata = metadata;
+        this.leaseMillis = settings.lease().toMillis();
+        this.expiryMillis = settings.lease().plus(settings.pulseInterval()).toMillis();
+        this.clockMillis = clockMillis;
+    }
+
+    void renew(OptionalLong confirmedAtMillis) {
+        confirmedMillis = confirmedAtMillis.orElse(FOR_EVER);
+    }
+
+    @Override
+    public boolean confirms(PartitionView view) {
+        // The lease is read first: it vouches for the image that the node had when it was renewed.
+        boolean isValid = !isOlderThan(leaseMillis);
+        PartitionImage decided = decided(view);
+        if (decided == null) return isValid;
+        // A replica learns its new role some time after the node has the image.
+        return decided.leaderEpoch() <= view.leaderEpoch() && (isValid || isOnlyReplica(decided));
+    }
+
+    @Override
+    public boolean hasExpired(PartitionView view) {
+        if (!isOlderThan(expiryMillis)) return false;
+        PartitionImage decided = decided(view);
+        return decided == null || !isOnlyReplica(decided);
+    }
+
+    private boolean isOlderThan(long millis) {
+        long confirmed = confirmedMillis;
+        return confirmed != FOR_EVER && clockMillis.getAsLong() - confirmed > millis;
+    }
+
+    private @Nullable PartitionImage decided(PartitionView view) {
+        return metadata.image().partition(view.partition()).orElse(null);
+    }
+
+    private static boolean isOnlyReplica(PartitionImage partition) {
+        return partition.replicas().size() == 1;
+    }
+}
