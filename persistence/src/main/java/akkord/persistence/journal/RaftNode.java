@@ -18,9 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -34,11 +32,9 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.FileUtils;
-import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +57,7 @@ final class RaftNode implements AutoCloseable {
     private final long voterChangeTimeoutMillis;
     private final long catchUpEntryMillis;
     private final long handOverTimeoutMillis;
+    private final Duration pollTimeout;
     private final int nodeId;
 
     private RaftNode(JournalSettings settings, JournalStateMachine machine, PeerCalls peers) throws IOException {
@@ -71,6 +68,7 @@ final class RaftNode implements AutoCloseable {
         catchUpEntryMillis = settings.tuning().callTimeout().toMillis();
         handOverTimeoutMillis = settings.tuning().handOverTimeout().toMillis();
         writeTimeoutMillis = settings.tuning().writeTimeout().toMillis();
+        pollTimeout = settings.tuning().electionTimeoutMin().dividedBy(2);
         List<RaftPeer> voters = settings.voters().stream().map(RaftNode::peerOf).toList();
         Duration callTimeout = settings.tuning().electionTimeoutMax();
         server = RaftServer.newBuilder()
@@ -84,6 +82,7 @@ final class RaftNode implements AutoCloseable {
     }
 
     static RaftNode open(JournalSettings settings, JournalStateMachine machine, PeerCalls peers) throws IOException {
+        RatisReplacement.checkLoadedBy(RaftServer.class.getClassLoader());
         Files.createDirectories(settings.folder());
         RaftLogFiles.heal(currentFolder(settings.folder()));
         // what a first start has left that was killed: Ratis formats no folder that is there
@@ -123,7 +122,7 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    private static RaftPeerId idOf(int nodeId) {
+    static RaftPeerId idOf(int nodeId) {
         return RaftPeerId.valueOf(Integer.toString(nodeId));
     }
 
@@ -310,28 +309,13 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    /**
-     * Asks for votes at once, as if {@code leader} itself had passed its place on, if this node takes it for the leader still.
-     * One whose log is behind the voters' is not elected; then the time of an election decides, as ever.
-     */
+    /** Starts an election at once, if this node still takes {@code leader} for the leader. Blocks; see {@link Succession}. */
     void succeed(int leader) {
         try {
-            RaftServer.Division division = server.getDivision(group);
-            TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-            // one that has not heard of the present term's beginning is behind
-            boolean current =
-                    last != null && last.getTerm() == division.getInfo().getCurrentTerm();
-            if (!current || !leader().equals(OptionalInt.of(leader))) return;
-            RaftRpcRequestProto.Builder fromLeader = RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(idOf(leader).toByteString())
-                    .setReplyId(self.toByteString())
-                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group));
-            server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                    .setServerRequest(fromLeader)
-                    .setLeaderLastEntry(last.toProto())
-                    .build());
+            if (leader().equals(OptionalInt.of(leader)))
+                new Succession(server, group, peers, pollTimeout).startElection(leader, otherVoters());
         } catch (IOException | RuntimeException e) {
-            LOG.info("node {} asks for votes after the time of an election only: {}", nodeId, e.toString());
+            LOG.info("node {} leaves the next election to the election timeout: {}", nodeId, e.toString());
         }
     }
 

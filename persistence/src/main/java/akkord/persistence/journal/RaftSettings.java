@@ -16,6 +16,8 @@ final class RaftSettings {
     /** Ratis wants its write buffer to be larger than the largest entry by its framing. */
     private static final int FRAMING_BYTES = 64 * 1024;
 
+    private static final Duration NEVER = Duration.ofDays(100 * 365);
+
     private RaftSettings() {}
 
     static RaftProperties of(JournalSettings settings) {
@@ -28,6 +30,8 @@ final class RaftSettings {
         firstElection(raft, settings);
         // a node that was cut off and comes back must not depose a leader that works
         RaftServerConfigKeys.LeaderElection.setPreVote(raft, true);
+        // By default Ratis closes itself for good after a pause of 60 s. Terms already make a late voter harmless.
+        RaftServerConfigKeys.setCloseThreshold(raft, millis(NEVER));
         log(raft, tuning);
         snapshots(raft);
         threads(raft);

@@ -161,9 +161,8 @@ public final class ReplicatedJournal implements Extension {
     }
 
     /**
-     * That node's process has ended, for certain. If it led, the first of the other voters is elected at once, where it would
-     * take {@code election-timeout-min} and more until somebody misses the leader. One of them alone, since two that ask at
-     * the same time keep each other from a majority. Does not block.
+     * That node's process has ended, for certain. If it led, the remaining voter with the lowest id starts the {@link Succession}.
+     * Only one voter does, because two candidates would split the vote. Does not block.
      */
     public void nodeIsGone(int nodeId) {
         OpenJournal now = serving();

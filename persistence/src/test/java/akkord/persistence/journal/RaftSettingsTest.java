@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.Test;
@@ -30,5 +31,12 @@ class RaftSettingsTest {
         assertThat(RaftServerConfigKeys.Log.useMemory(raft))
                 .as("no disk at all")
                 .isFalse();
+    }
+
+    @Test
+    void noPauseOfTheProcessClosesTheJournal() {
+        RaftProperties raft = RaftSettings.of(JournalSettings.of(folder, 1, Set.of(1), ConfigFactory.load()));
+        assertThat(RaftServerConfigKeys.closeThreshold(raft).toLong(TimeUnit.DAYS))
+                .isGreaterThan(10 * 365);
     }
 }

@@ -102,6 +102,27 @@ class ThreeVotersTest {
     /** Which takes twelve seconds here. */
     @BesideOthers
     void whoeverIsToldThatTheLeaderIsGoneWaitsForNoElection() throws Exception {
+        List<Node> others = followersThatNeverTimeOut();
+        cluster.kill(1);
+        others.forEach(node -> node.journal().nodeIsGone(1));
+        assertThat(cluster.leader()).isIn(others);
+        assertThat(others.get(1).write("w", "a", 2, "y").accepted()).isTrue();
+    }
+
+    @BesideOthers
+    void theVoterWithTheLongerLogSucceedsWithoutAnElectionTimeout() throws Exception {
+        List<Node> others = followersThatNeverTimeOut();
+        cluster.cutOff(2);
+        cluster.node(1).write("w", "a", 2, "y");
+        cluster.kill(1);
+        cluster.reconnect(2);
+        others.forEach(node -> node.journal().nodeIsGone(1));
+        assertThat(cluster.leader().id()).isEqualTo(3);
+        assertThat(others.get(1).read("a")).containsExactly("1x", "2y");
+    }
+
+    /** Nodes 2 and 3, with node 1 as their leader and one event. */
+    private List<Node> followersThatNeverTimeOut() throws Exception {
         cluster = new JournalCluster(folder);
         Set<Integer> voters = Set.of(1, 2, 3);
         // no timeout of these two ends within the test
@@ -114,10 +135,7 @@ class ThreeVotersTest {
         old.write("w", "a", 1, "x");
         // so that both are told by a leader that they know
         for (Node other : others) assertThat(other.read("a")).containsExactly("1x");
-        cluster.kill(old.id());
-        others.forEach(node -> node.journal().nodeIsGone(old.id()));
-        assertThat(cluster.leader().id()).isEqualTo(others.get(0).id());
-        assertThat(others.get(1).write("w", "a", 2, "y").accepted()).isTrue();
+        return others;
     }
 
     @BesideOthers

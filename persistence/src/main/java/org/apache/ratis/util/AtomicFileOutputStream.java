@@ -1,5 +1,6 @@
 package org.apache.ratis.util;
 
+import akkord.persistence.journal.RatisReplacement;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,7 +19,7 @@ import java.nio.file.StandardOpenOption;
  * took the place of the node's vote, and the node could not be started any more. Nor does it force the folder, so that a loss of
  * power may bring a former vote back. To be removed with a Ratis that does both; {@code AtomicFileTest} says what is expected.
  */
-public final class AtomicFileOutputStream extends OutputStream {
+public final class AtomicFileOutputStream extends OutputStream implements RatisReplacement {
 
     public static final String TMP_EXTENSION = ".tmp";
 

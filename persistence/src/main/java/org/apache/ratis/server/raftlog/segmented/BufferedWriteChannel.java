@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import akkord.persistence.journal.RatisReplacement;
 import akkord.persistence.log.file.Force;
 import java.io.Closeable;
 import java.io.File;
@@ -20,7 +21,7 @@ import org.apache.ratis.util.function.CheckedConsumer;
  * <p>That of Ratis 3.3.0 forces the file and not its name: a loss of power took a new file with all that was confirmed in it. To
  * be removed with a Ratis that forces the folder; {@code ForcedFilesTest} says what is expected.
  */
-final class BufferedWriteChannel implements Closeable {
+final class BufferedWriteChannel implements Closeable, RatisReplacement {
 
     private final Path path;
     private final FileChannel file;
