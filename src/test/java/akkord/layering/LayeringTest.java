@@ -6,6 +6,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -13,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -222,6 +224,36 @@ class LayeringTest {
                         "java..",
                         "javax..")
                 .check(OURS);
+    }
+
+    /** These calls block while the name server takes its time. Only a node's start may wait for that; other code uses HostLookup. */
+    @Test
+    void noEventLoopResolvesAName() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("akkord.protocol.address", "akkord.sharding.node", "akkord.sharding.settings")
+                .and()
+                .doNotHaveSimpleName("Hosts")
+                .and()
+                .doNotHaveSimpleName("KafkaDoor")
+                .should()
+                .callCodeUnitWhere(DescribedPredicate.describe("a host name is resolved", LayeringTest::resolvesAName))
+                .check(OURS);
+    }
+
+    private static boolean resolvesAName(JavaCall<?> call) {
+        String target = call.getTarget().getFullName();
+        return Stream.of(
+                        "java.net.InetAddress.getByName(",
+                        "java.net.InetAddress.getAllByName(",
+                        "java.net.InetAddress.getLocalHost(",
+                        "java.net.InetAddress.getHostName(",
+                        "java.net.InetAddress.getCanonicalHostName(",
+                        "java.net.InetSocketAddress.getHostName(",
+                        "java.net.InetSocketAddress.<init>(java.lang.String",
+                        "io.netty.bootstrap.Bootstrap.connect(java.lang.String",
+                        "akka.grpc.GrpcClientSettings.connectToServiceAt(")
+                .anyMatch(target::startsWith);
     }
 
     @Test

@@ -2,7 +2,9 @@ package akkord.system;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -15,10 +17,14 @@ final class Lan implements AutoCloseable {
     /** Of the network 198.18.0.0/15, which is kept for tests: 198.18.K.0/24 with the first K that is free. */
     private static final int NETWORKS = 200;
 
+    private static final int MOVED_BY = 50;
     private static final String NOBODY = "ff";
 
     private final int network;
     private final int size;
+
+    /** The last byte of the address of each node that has moved. */
+    private final Map<Integer, Integer> moved = new HashMap<>();
 
     private Lan(int network, int size) {
         this.network = network;
@@ -44,16 +50,40 @@ final class Lan implements AutoCloseable {
     private void build() {
         must("link set " + bridge(network) + " address " + hardware("fe") + " up");
         must("addr add " + host(254) + "/24 dev " + bridge(network));
-        for (int node = 1; node <= size; node++) {
-            must("netns add " + name(node));
-            must("link add " + name(node) + " type veth peer name eth0 address " + hardware(node) + " netns "
-                    + name(node));
-            must("link set " + name(node) + " master " + bridge(network) + " up");
-            must("-n " + name(node) + " addr add " + host(node) + "/24 dev eth0");
-            must("-n " + name(node) + " link set lo up");
-            must("-n " + name(node) + " link set eth0 up");
-        }
+        for (int node = 1; node <= size; node++) plugIn(node);
         for (int from = 1; from <= size; from++) for (int to = 1; to <= size; to++) if (from != to) heal(from, to);
+    }
+
+    private void plugIn(int node) {
+        must("netns add " + name(node));
+        must("link add " + name(node) + " type veth peer name eth0 address " + hardware(node) + " netns " + name(node));
+        must("link set " + name(node) + " master " + bridge(network) + " up");
+        must("-n " + name(node) + " addr add " + host(node) + "/24 dev eth0");
+        must("-n " + name(node) + " link set lo up");
+        must("-n " + name(node) + " link set eth0 up");
+    }
+
+    /** Replaces the node's namespace by one with a new address. What runs in the old one can close no connection any more. */
+    void move(int node) {
+        must("link del " + name(node));
+        must("netns del " + name(node));
+        moved.put(node, lastByte(node) + MOVED_BY);
+        plugIn(node);
+        heal();
+    }
+
+    /** The node's TCP sockets whose other end is at that address, one a line. */
+    String socketsTo(int node, String address) {
+        List<String> command = new ArrayList<>(within(node));
+        command.addAll(List.of("ss", "--no-header", "--tcp", "--numeric", "dst", address));
+        return Akkord.run(new byte[0], new ProcessBuilder(command))
+                .succeeded()
+                .out()
+                .strip();
+    }
+
+    private int lastByte(int node) {
+        return moved.getOrDefault(node, node);
     }
 
     /** What a node's command line begins with, so that it lives in its namespace. */
@@ -62,7 +92,7 @@ final class Lan implements AutoCloseable {
     }
 
     String host(int node) {
-        return "198.18." + network + "." + node;
+        return "198.18." + network + "." + lastByte(node);
     }
 
     /** What {@code from} sends to {@code to} is lost from now on. */
@@ -97,7 +127,7 @@ final class Lan implements AutoCloseable {
     }
 
     private void heal(int from, int to) {
-        neighbour(from, to, hex(to));
+        neighbour(from, to, hex(lastByte(to)));
     }
 
     private void neighbour(int from, int to, String hardware) {
@@ -113,8 +143,8 @@ final class Lan implements AutoCloseable {
         return bridge(network) + "-" + node;
     }
 
-    private String hardware(int last) {
-        return hardware(hex(last));
+    private String hardware(int node) {
+        return hardware(hex(lastByte(node)));
     }
 
     private String hardware(String last) {

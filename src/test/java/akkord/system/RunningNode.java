@@ -81,6 +81,14 @@ public final class RunningNode implements AutoCloseable {
         return new RunningNode(nodeId, lan.host(nodeId), data, List.of(options), true, lan.within(nodeId));
     }
 
+    /** The same under a name, in a mount namespace of its own in which {@code hosts} is the file {@code /etc/hosts}. */
+    static RunningNode named(String name, Path hosts, Lan lan, int nodeId, Path data, String... options) {
+        List<String> within = new ArrayList<>(lan.within(nodeId));
+        within.addAll(
+                List.of("unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", "" + hosts));
+        return new RunningNode(nodeId, name, data, List.of(options), true, within);
+    }
+
     /** From its next start on it runs the build in that checkout. */
     RunningNode builtIn(Path other) {
         checkout = other;

@@ -17,6 +17,7 @@ public final class Main {
 
     public static void main(String[] args) {
         boolean starts = args.length > 0 && args[0].equals(StartCommand.NAME);
+        if (starts) NameCache.shorten();
         if (starts) Preload.begin();
         int exitCode = starts ? commandLine(List.of(StartCommand.class)).execute(args) : run(args);
         // A node ends by the signal that stops it, long after `start` has returned.

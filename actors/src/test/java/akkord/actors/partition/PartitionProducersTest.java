@@ -13,15 +13,18 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionCommand.DescribeProducers;
 import akkord.protocol.partition.PartitionCommand.KnownProducer;
 import akkord.protocol.partition.PartitionCommand.ProducersResult;
+import akkord.protocol.partition.PartitionView;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +56,36 @@ class PartitionProducersTest {
                 assertThat(node.view().logEndOffset()).isEqualTo(100);
                 node.assertEveryBufferReleasedOnce();
             }
+        }
+    }
+
+    @Test
+    void anUnconfirmedLeaderGivesNoFinalErrorAndAnExpiredOneAcknowledgesNothingAlone() {
+        try (PartitionFixture node = new PartitionFixture(data, Durability.PAGE_CACHE)) {
+            node.leading();
+            appended(node.append(batch(0), Acks.ALL));
+            AtomicBoolean expired = new AtomicBoolean();
+            node.registry.useLease(new LeaderLease() {
+                @Override
+                public boolean confirms(PartitionView view) {
+                    return false;
+                }
+
+                @Override
+                public boolean hasExpired(PartitionView view) {
+                    return expired.get();
+                }
+            });
+
+            for (int attempt = 0; attempt < 3; attempt++)
+                refused(node.append(batch(200), Acks.ALL), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            assertThat(node.deleteRecords(200).join().why().code()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            appended(node.append(TestBatch.of("c").build(), Acks.LEADER));
+            expired.set(true);
+            refused(node.append(TestBatch.of("d").build(), Acks.LEADER), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+
+            node.registry.useLease(LeaderLease.UNLIMITED);
+            refused(node.append(batch(200), Acks.ALL), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
     }
 

@@ -17,7 +17,8 @@ public enum Feature {
     FOLDER_THROTTLE(2, "a limit on moves between data folders"),
 
     SECURITY(3, "users, ACLs and quotas"),
-    BALANCE(3, "balancing and draining nodes");
+    BALANCE(3, "balancing and draining nodes"),
+    SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 
     private final int level;
     private final String description;

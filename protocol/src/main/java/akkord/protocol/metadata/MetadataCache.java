@@ -1,6 +1,8 @@
 package akkord.protocol.metadata;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
@@ -15,4 +17,13 @@ public interface MetadataCache {
      * Fails with {@link java.util.concurrent.TimeoutException} after {@code atMost}.
      */
     CompletionStage<MetadataImage> await(Predicate<MetadataImage> condition, Duration atMost);
+
+    /**
+     * Completes when every node that is up has {@code version} of the metadata, and serves the partitions of {@code topics}
+     * that it leads. Fails with {@link java.util.concurrent.TimeoutException} after {@code atMost}.
+     * Completes at once in a cluster of one node, or with nodes that are too old to be asked: callers check their own replicas.
+     */
+    default CompletionStage<Void> awaitServingEverywhere(long version, Collection<String> topics, Duration atMost) {
+        return CompletableFuture.completedFuture(null);
+    }
 }

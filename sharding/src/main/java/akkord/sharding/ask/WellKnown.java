@@ -5,6 +5,10 @@ import akka.actor.ActorSelection;
 import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import akka.pattern.Patterns;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Messages to an actor that every node has under the same name, below {@code /system}; one that is not there yet, or no
@@ -28,5 +32,18 @@ public final class WellKnown {
     public static void tell(ActorSystem<?> system, String address, String name, Object message) {
         ActorSelection there = Adapter.toClassic(system).actorSelection(address + "/system/" + name);
         there.tell(message, ActorRef.noSender());
+    }
+
+    /** Fails if no response comes within {@code atMost}, or this node has stopped. */
+    @SuppressWarnings("unchecked")
+    public static <R> CompletionStage<R> ask(
+            ActorSystem<?> system,
+            Address address,
+            String name,
+            Duration atMost,
+            Function<akka.actor.typed.ActorRef<R>, Object> request) {
+        ActorSelection there = Adapter.toClassic(system).actorSelection(address + "/system/" + name);
+        return Patterns.askWithReplyTo(there, replyTo -> request.apply(Adapter.toTyped(replyTo)), atMost)
+                .thenApply(response -> (R) response);
     }
 }

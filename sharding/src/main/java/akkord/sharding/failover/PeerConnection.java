@@ -1,7 +1,6 @@
 package akkord.sharding.failover;
 
 import akka.Done;
-import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.stream.KillSwitches;
 import akka.stream.UniqueKillSwitch;
@@ -10,6 +9,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -24,9 +24,7 @@ import java.util.concurrent.CompletionStage;
  */
 record PeerConnection(CompletionStage<?> opened, CompletionStage<Done> closed, UniqueKillSwitch end) {
 
-    static PeerConnection open(ActorSystem<?> system, Address to, Duration connectTimeout) {
-        InetSocketAddress remote =
-                new InetSocketAddress(to.getHost().orElseThrow(), to.getPort().orElseThrow());
+    static PeerConnection open(ActorSystem<?> system, InetSocketAddress remote, Duration connectTimeout) {
         var tcp = Tcp.get(system)
                 .outgoingConnection(
                         remote, Optional.empty(), List.of(), false, Optional.of(connectTimeout), Optional.empty());
@@ -44,8 +42,13 @@ record PeerConnection(CompletionStage<?> opened, CompletionStage<Done> closed, U
     /** Whether the other side said that nobody listens there, rather than nothing. */
     static boolean isRefusal(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause())
-            if (cause instanceof java.net.ConnectException
-                    || String.valueOf(cause.getMessage()).contains("refused")) return true;
+            if (isRefusal(cause, String.valueOf(cause.getMessage()))) return true;
         return false;
+    }
+
+    /** Akka and the JDK report a timeout as a {@link ConnectException}, too. */
+    private static boolean isRefusal(Throwable cause, String message) {
+        boolean timedOut = message.contains("timeout") || message.contains("timed out");
+        return message.contains("refused") || (cause instanceof ConnectException && !timedOut);
     }
 }

@@ -8,8 +8,11 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akkord.protocol.address.HostLookup;
 import akkord.sharding.ask.WellKnown;
 import akkord.sharding.failover.PeerEvidence.Verdict;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,6 +28,9 @@ final class PeerWatch {
 
     /** @param failure null when it is connected */
     private record ConnectOutcome(@Nullable Throwable failure) implements Command {}
+
+    /** @param ip null if the host could not be resolved */
+    private record Resolved(@Nullable InetAddress ip) implements Command {}
 
     private record Closed() implements Command {}
 
@@ -81,6 +87,7 @@ final class PeerWatch {
         return Behaviors.receive(Command.class)
                 .onMessageEquals(Tick.PULSE, this::onPulse)
                 .onMessageEquals(Tick.CONNECT, this::connect)
+                .onMessage(Resolved.class, resolved -> onResolved(resolved.ip()))
                 .onMessage(ConnectOutcome.class, this::onConnectOutcome)
                 .onMessage(Closed.class, closed -> onClosed())
                 .onMessage(Answered.class, answered -> onAnswered(answered.beat()))
@@ -99,7 +106,18 @@ final class PeerWatch {
     }
 
     private Behavior<Command> connect() {
-        PeerConnection opening = PeerConnection.open(context.getSystem(), address, settings.connectTimeout());
+        context.pipeToSelf(
+                HostLookup.SYSTEM.toConnect(address.getHost().orElseThrow()), (ip, unknown) -> new Resolved(ip));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onResolved(@Nullable InetAddress ip) {
+        if (ip == null) {
+            timers.startSingleTimer(Tick.CONNECT, settings.reconnectInterval());
+            return Behaviors.same();
+        }
+        InetSocketAddress remote = new InetSocketAddress(ip, address.getPort().orElseThrow());
+        PeerConnection opening = PeerConnection.open(context.getSystem(), remote, settings.connectTimeout());
         connection = opening;
         context.pipeToSelf(opening.opened(), (opened, failure) -> new ConnectOutcome(failure));
         return Behaviors.same();

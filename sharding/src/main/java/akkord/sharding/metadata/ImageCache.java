@@ -5,12 +5,14 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The image in a volatile field; who waits for a change is looked at once with each new image. */
 public final class ImageCache implements MetadataCache {
@@ -18,6 +20,7 @@ public final class ImageCache implements MetadataCache {
     private final int waitingMax;
     private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
     private volatile MetadataImage image = MetadataImage.EMPTY;
+    private volatile @Nullable ServingCheck otherNodes;
 
     /** @param waitingMax more than this many waiting at once are refused */
     public ImageCache(int waitingMax) {
@@ -44,6 +47,17 @@ public final class ImageCache implements MetadataCache {
         return waiter.result
                 .orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((found, timeout) -> waiting.remove(waiter));
+    }
+
+    /** Set once, when the node has an actor system. */
+    public void useServingCheck(ServingCheck check) {
+        otherNodes = check;
+    }
+
+    @Override
+    public CompletionStage<Void> awaitServingEverywhere(long version, Collection<String> topics, Duration atMost) {
+        ServingCheck check = otherNodes;
+        return check == null ? CompletableFuture.completedFuture(null) : check.await(version, topics, atMost);
     }
 
     /** Replaces the image, whole, and answers those whose condition it meets. One caller at a time. */

@@ -1,6 +1,6 @@
 /**
  * This node's copy of the cluster's metadata: the cache everyone reads, and the actor that feeds it from
- * the controller's updates. Knows the protocol only; knows nothing of partitions or of the disk.
+ * the controller's updates. Also asks the other nodes whether a change has taken effect there. Knows nothing of the disk.
  */
 @NullMarked
 package akkord.sharding.metadata;

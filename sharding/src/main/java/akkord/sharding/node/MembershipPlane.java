@@ -19,6 +19,7 @@ import akkord.sharding.failover.FailoverSettings;
 import akkord.sharding.failover.FailureReporter;
 import akkord.sharding.failover.NodeLease;
 import akkord.sharding.failover.Pulse;
+import akkord.sharding.membership.AddressWatch;
 import akkord.sharding.membership.ClusterJoin;
 import akkord.sharding.membership.ForgottenVotes;
 import akkord.sharding.membership.Formation;
@@ -29,10 +30,12 @@ import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.node.StartPlan.JournalStart;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
+import java.net.InetAddress;
 import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** This node among the others: how it joins them, votes with them, watches them and leaves them. */
@@ -46,6 +49,7 @@ final class MembershipPlane {
     private final ClusterLog events;
     private final NodesFile nodesFile;
     private final ForgottenVotes forgotten = new ForgottenVotes();
+    private final ActorRef<AddressWatch.Command> addressWatch;
     /** Whether there is a journal that others could work with. */
     private volatile boolean takesIn;
 
@@ -67,6 +71,16 @@ final class MembershipPlane {
         this.events = events;
         this.nodesFile = new NodesFile(settings.dataFolder(), remembered);
         this.takesIn = plan.journal() == null || !plan.journal().isBegunHere();
+        this.addressWatch = system.systemActorOf(
+                AddressWatch.create(
+                        plan.others(), cache, effective.getDuration("akkord.failover.address-check-interval")),
+                "address-watch",
+                Props.empty());
+    }
+
+    /** @param disconnect told each IP address that another node has left */
+    void whenAddressIsLeft(Consumer<InetAddress> disconnect) {
+        addressWatch.tell(new AddressWatch.Subscribe(disconnect));
     }
 
     /** Completes when this node is a member, with whether it has formed the cluster; fails with a sentence. */

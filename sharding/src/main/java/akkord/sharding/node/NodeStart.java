@@ -38,6 +38,7 @@ import akkord.sharding.data.RememberedNodes;
 import akkord.sharding.event.ClusterLog;
 import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
+import akkord.sharding.metadata.ServingCheck;
 import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.settings.LibraryDefaults;
 import akkord.sharding.settings.NodeSettings;
@@ -185,6 +186,8 @@ final class NodeStart {
             membership.imageChanged(image);
         });
         replicas.connect(control.link());
+        membership.whenAddressIsLeft(replicas::disconnect);
+        cache.useServingCheck(ServingCheck.start(actors, settings.nodeId(), cache, partitions.local()));
         NodeStop.at(actors, Step.STOP_CONTROLLER, "controller", control::stop);
         GroupPlane groups = new GroupPlane(actors, settings.nodeId(), live, effective, events, cache, control.link());
         TransactionPlane transactions = new TransactionPlane(
@@ -270,6 +273,7 @@ final class NodeStart {
                 partitions,
                 steps.await("making the gRPC port", grpc),
                 steps.await("making the Kafka port", kafka));
+        membership.whenAddressIsLeft(kafkaDoor::disconnect);
         Reporter ofJournal =
                 new JournalMetrics(control.quorum()::latest, data.path().resolve(StartPlan.JOURNAL_FOLDER));
         List<Reporter> reporters = List.of(kafkaDoor.newMetrics(), events.metrics(), ofJournal);

@@ -16,6 +16,7 @@ import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.security.listener.ListenerSecurity;
 import akkord.sharding.node.NodeStop.Step;
 import com.typesafe.config.Config;
+import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -48,6 +49,10 @@ final class ReplicaPlane implements ControllerAccess {
 
     Replication replication() {
         return replication;
+    }
+
+    void disconnect(InetAddress abandoned) {
+        fetchers.disconnect(abandoned);
     }
 
     void imageChanged() {

@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akkord.sharding.failover.PeerEvidence.Verdict;
 import com.typesafe.config.ConfigFactory;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -63,6 +64,16 @@ class PeerWatchTest {
                 verdicts.expectNoMessage(Duration.ofMillis(1));
             }
         }
+    }
+
+    @Test
+    void aConnectionThatTimesOutIsNotRefused() {
+        assertThat(PeerConnection.isRefusal(new ConnectException("Connect timeout of Some(2 seconds) expired")))
+                .isFalse();
+        assertThat(PeerConnection.isRefusal(new ConnectException("Connection timed out")))
+                .isFalse();
+        assertThat(PeerConnection.isRefusal(new ConnectException("Connection refused")))
+                .isTrue();
     }
 
     @Test

@@ -7,6 +7,7 @@ import akkord.protocol.door.kafka.connection.TransferCounters;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -107,6 +108,11 @@ public final class KafkaDoor {
 
     public int openConnections() {
         return listener.openConnections();
+    }
+
+    /** Resets the connections from an address that a node has left. */
+    public void disconnect(InetAddress abandoned) {
+        listener.disconnect(abandoned);
     }
 
     /** Fetch sessions of the nodes that follow this one. */

@@ -11,6 +11,8 @@ import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.partition.LeaderLease;
+import akkord.protocol.partition.PartitionView;
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,27 @@ class FetchCallsTest extends DoorCalls {
         await(() -> partition.waiters.get() == waiters + 1);
         produce(one("elected", "v3"));
         assertThat(waiting.next().getPartitions(0).getRecords(0).getOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void anUnconfirmedLeaderServesRecordsButTellsNeitherItsEndNorItsRange() {
+        produce(one("paused", "x"));
+        door.node.partition("paused", 0).lease = new LeaderLease() {
+            @Override
+            public boolean confirms(PartitionView view) {
+                return false;
+            }
+
+            @Override
+            public boolean hasExpired(PartitionView view) {
+                return true;
+            }
+        };
+
+        assertThat(fetch(from("paused", 0, offset(0))).getPartitions(0).getRecordsCount())
+                .isEqualTo(1);
+        assertRefused(refusedFetch(from("paused", 0, offset(5))), Code.UNAVAILABLE, "paused or cut off");
+        assertRefused(refusedFetch(from("paused", 0, latest())), Code.UNAVAILABLE, "paused or cut off");
     }
 
     /** What was acknowledged by the leader before is part of what there is. */

@@ -18,6 +18,7 @@ import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
@@ -53,6 +54,7 @@ final class MemoryPartition implements LocalPartition, LogReader {
     volatile @Nullable Refusal refuseAppends;
     volatile @Nullable IOException failReads;
     volatile boolean holdAnswers;
+    volatile LeaderLease lease = LeaderLease.UNLIMITED;
     /** Of what was written last. */
     volatile @Nullable Acks acks;
 
@@ -81,6 +83,11 @@ final class MemoryPartition implements LocalPartition, LogReader {
     @Override
     public ActorRef<PartitionCommand> actor() {
         return actor;
+    }
+
+    @Override
+    public LeaderLease lease() {
+        return lease;
     }
 
     @Override

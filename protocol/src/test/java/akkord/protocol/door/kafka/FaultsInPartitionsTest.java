@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.door.kafka.FaultyNode.FaultyPartition;
 import akkord.protocol.door.kafka.connection.EmbeddedConnection;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.AwaitLogEnd;
 import akkord.protocol.partition.PartitionCommand.AwaitRecords;
 import akkord.protocol.partition.PartitionCommand.ReportDamage;
+import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.PartitionView.Role;
 import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
@@ -267,6 +269,23 @@ class FaultsInPartitionsTest {
                 .get(0)
                 .partitions()
                 .get(0);
+    }
+
+    @Test
+    void anUnconfirmedLeaderTellsNoOffsets() {
+        faulty.lease = new LeaderLease() {
+            @Override
+            public boolean confirms(PartitionView view) {
+                return false;
+            }
+
+            @Override
+            public boolean hasExpired(PartitionView view) {
+                return false;
+            }
+        };
+        assertThat(offset(2, ListOffsetsRequest.LATEST_TIMESTAMP).errorCode())
+                .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
     }
 
     /** By the end its predecessor may have told consumers more than it knows of. */

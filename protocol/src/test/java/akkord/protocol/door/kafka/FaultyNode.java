@@ -15,6 +15,7 @@ import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.AbortedTransaction;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogReader;
@@ -56,6 +57,9 @@ public final class FaultyNode {
     /** What becomes of a question to the controller. */
     public CompletableFuture<?> controllerAnswers = new CompletableFuture<>();
 
+    /** Completes when the other nodes serve new partitions. */
+    public CompletableFuture<Void> servingEverywhere = CompletableFuture.completedFuture(null);
+
     /** Which names an expression matches. */
     public Function<String, Predicate<String>> names = expression -> name -> false;
 
@@ -69,8 +73,15 @@ public final class FaultyNode {
     }
 
     public KafkaDoorContext context() {
-        MetadataCache metadata =
-                as(MetadataCache.class, Map.of("image", image, "await", CompletableFuture.completedFuture(image)));
+        MetadataCache metadata = as(
+                MetadataCache.class,
+                Map.of(
+                        "image",
+                        image,
+                        "await",
+                        CompletableFuture.completedFuture(image),
+                        "awaitServingEverywhere",
+                        servingEverywhere));
         LocalPartitions here = new LocalPartitions() {
             @Override
             public LocalPartition find(TopicPartition name) {
@@ -149,6 +160,8 @@ public final class FaultyNode {
         public long readBelow;
 
         public Supplier<IOException> unreadable = () -> null;
+        public LeaderLease lease = LeaderLease.UNLIMITED;
+
         Runnable onLook = () -> {};
         Runnable onAsk = () -> {};
         public Runnable onRead = () -> {};
@@ -161,6 +174,11 @@ public final class FaultyNode {
         public ActorRef<PartitionCommand> actor() {
             onAsk.run();
             return inbox.getRef();
+        }
+
+        @Override
+        public LeaderLease lease() {
+            return lease;
         }
 
         @Override

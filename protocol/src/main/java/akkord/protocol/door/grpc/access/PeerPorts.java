@@ -1,16 +1,25 @@
 package akkord.protocol.door.grpc.access;
 
 import akka.actor.typed.ActorSystem;
+import akka.discovery.Lookup;
+import akka.discovery.ServiceDiscovery;
 import akka.grpc.GrpcClientSettings;
+import akkord.protocol.address.HostLookup;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.security.listener.ListenerSecurity;
 import io.grpc.CallCredentials;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NegotiationType;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import scala.Option;
+import scala.concurrent.Future;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.FutureConverters;
 
 /**
  * How this node calls the gRPC ports of the others: encrypted as its own is, and as a node. The other node checks no rights and counts
@@ -27,7 +36,8 @@ public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
     /** @param special what these connections need besides */
     public GrpcClientSettings of(NodeImage node, UnaryOperator<NettyChannelBuilder> special) {
         String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
-        return GrpcClientSettings.connectToServiceAt(host, node.grpcPort(), system)
+        return GrpcClientSettings.usingServiceDiscovery(host, new NodeDiscovery(node), system)
+                .withDefaultPort(node.grpcPort())
                 .withTls(false)
                 .withCallCredentials(new NodeToken(security.listener()))
                 .withChannelBuilderOverrides(channel -> special.apply(prepared(channel)));
@@ -38,7 +48,29 @@ public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
         security.listener().tls().ifPresent(tls -> channel.negotiationType(NegotiationType.TLS)
                 .sslContext(new RenewedClientTls(tls)));
         return channel.keepAliveTime(PING_EVERY_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(ANSWER_WITHIN_SECONDS, TimeUnit.SECONDS);
+                .keepAliveTimeout(ANSWER_WITHIN_SECONDS, TimeUnit.SECONDS)
+                .keepAliveWithoutCalls(true);
+    }
+
+    /** Hands Akka gRPC a resolved address. Given only a name, it would resolve it on the default dispatcher. */
+    private static final class NodeDiscovery extends ServiceDiscovery {
+        private final NodeImage node;
+
+        NodeDiscovery(NodeImage node) {
+            this.node = node;
+        }
+
+        @Override
+        public Future<Resolved> lookup(Lookup lookup, FiniteDuration timeout) {
+            return FutureConverters.asScala(
+                    HostLookup.SYSTEM.toConnect(node.host()).thenApply(address -> {
+                        ResolvedTarget target =
+                                new ResolvedTarget(node.host(), Option.apply(node.grpcPort()), Option.apply(address));
+                        return new Resolved(
+                                lookup.serviceName(),
+                                CollectionConverters.asScala(List.of(target)).toList());
+                    }));
+        }
     }
 
     private static final class NodeToken extends CallCredentials {

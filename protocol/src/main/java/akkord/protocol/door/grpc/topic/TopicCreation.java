@@ -18,6 +18,7 @@ import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +67,9 @@ public final class TopicCreation {
     private CompletionStage<TopicImage> opened(TopicImage topic) {
         for (int number = 0; number < topic.partitions().size(); number++) {
             boolean here = topic.partitions().get(number).leader() == context.nodeId();
-            if (here && !isThere(new TopicPartition(topic.name(), number), topic)) return serving(topic.name(), 0);
+            if (here && !isThere(new TopicPartition(topic.name(), number), topic))
+                return servingHere(
+                        topic.name(), System.nanoTime() + context.servesWithin().toNanos());
         }
         return CompletableFuture.completedFuture(topic);
     }
@@ -88,7 +91,22 @@ public final class TopicCreation {
                                         .filter(TopicCreation::isLed)
                                         .isPresent(),
                         context.servesWithin())
-                .thenCompose(image -> servingHere(name, deadline));
+                .thenCompose(image -> servingEverywhere(name, image.version(), deadline))
+                .thenCompose(others -> servingHere(name, deadline));
+    }
+
+    private CompletionStage<Void> servingEverywhere(String name, long version, long deadlineNanos) {
+        return context.metadata()
+                .awaitServingEverywhere(version, List.of(name), Duration.ofNanos(deadlineNanos - System.nanoTime()))
+                .exceptionally(late -> {
+                    throw notServing(name);
+                });
+    }
+
+    private static RefusedException notServing(String name) {
+        return new RefusedException(
+                ErrorCode.REQUEST_TIMED_OUT,
+                "topic \"" + name + "\" is created, but not all of its partitions serve yet");
     }
 
     /** The image of at least {@code version}. */
@@ -100,10 +118,7 @@ public final class TopicCreation {
     private CompletionStage<TopicImage> servingHere(String name, long deadlineNanos) {
         TopicImage topic = led.topic(name);
         if (allServe(topic)) return CompletableFuture.completedFuture(topic);
-        if (System.nanoTime() - deadlineNanos > 0)
-            throw new RefusedException(
-                    ErrorCode.REQUEST_TIMED_OUT,
-                    "topic \"" + name + "\" is created, but not all of its partitions serve yet");
+        if (System.nanoTime() - deadlineNanos > 0) throw notServing(name);
         return Patterns.after(
                 context.servesCheckInterval(), system.classicSystem(), () -> servingHere(name, deadlineNanos));
     }

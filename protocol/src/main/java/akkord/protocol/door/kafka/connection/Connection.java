@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -359,5 +360,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     Channel channel() {
         return channel;
+    }
+
+    /** Resets the connection if it comes from that address. An orderly close would retransmit unsent data for minutes. Any thread. */
+    void abortIfFrom(InetAddress abandoned) {
+        if (!(channel.remoteAddress() instanceof InetSocketAddress remote) || !abandoned.equals(remote.getAddress()))
+            return;
+        channel.eventLoop().execute(() -> {
+            if (channel.isOpen()) channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            channel.close();
+        });
     }
 }

@@ -196,6 +196,11 @@ public final class Listener {
         }
     }
 
+    /** Resets the connections from an address that a node has left. */
+    public void disconnect(InetAddress abandoned) {
+        connections.forEach(connection -> connection.abortIfFrom(abandoned));
+    }
+
     /** The first port, also when any was asked for. */
     public int port() {
         return ((InetSocketAddress) servers.get(0).localAddress()).getPort();

@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.peer;
 
+import akkord.protocol.address.HostLookup;
 import akkord.protocol.door.kafka.connection.Transport;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.security.listener.ListenerSecurity;
@@ -53,10 +54,20 @@ public record PeerAddress(String host, int port, Transport transport, Duration c
             PeerRequests requests,
             PeerChannel.Listener listener,
             BiConsumer<@Nullable PeerChannel, @Nullable Throwable> done) {
-        bootstrap(loop).connect(host, port).addListener((ChannelFutureListener) attempt -> {
-            if (attempt.isSuccess()) enter(attempt.channel(), security, requests, listener, done);
-            else done.accept(null, attempt.cause());
-        });
+        // Given a name, Netty would resolve it in the event loop.
+        HostLookup.SYSTEM
+                .toConnect(host)
+                .whenCompleteAsync(
+                        (address, unknown) -> {
+                            if (unknown != null) done.accept(null, unknown);
+                            else
+                                bootstrap(loop).connect(address, port).addListener((ChannelFutureListener) attempt -> {
+                                    if (attempt.isSuccess())
+                                        enter(attempt.channel(), security, requests, listener, done);
+                                    else done.accept(null, attempt.cause());
+                                });
+                        },
+                        loop);
     }
 
     private void enter(

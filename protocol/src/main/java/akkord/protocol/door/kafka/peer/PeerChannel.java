@@ -8,6 +8,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -89,6 +92,14 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
     public void close(String why) {
         closedBecause = why;
         channel.close();
+    }
+
+    /** Resets the connection if it goes to that address. An orderly close would retransmit unsent data for minutes. */
+    public void abortIfTo(InetAddress abandoned) {
+        if (!(channel.remoteAddress() instanceof InetSocketAddress remote) || !abandoned.equals(remote.getAddress()))
+            return;
+        if (channel.isOpen()) channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        close("it has left the address " + abandoned.getHostAddress());
     }
 
     @Override

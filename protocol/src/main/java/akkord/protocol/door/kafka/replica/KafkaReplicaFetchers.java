@@ -14,8 +14,10 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +74,11 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
     /** Others may lead next now. Any thread. */
     public void imageChanged() {
         if (follows) inLoop(this::lookAroundSoon);
+    }
+
+    /** Resets the connections to an address that a node has left. Any thread. */
+    public void disconnect(InetAddress abandoned) {
+        inLoop(() -> List.copyOf(links.values()).forEach(link -> link.disconnect(abandoned)));
     }
 
     private void lookAroundSoon() {

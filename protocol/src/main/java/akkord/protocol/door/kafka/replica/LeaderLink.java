@@ -5,6 +5,7 @@ import akkord.protocol.door.kafka.peer.PeerChannel;
 import akkord.protocol.door.kafka.replica.FollowedPartition.Stage;
 import akkord.protocol.metadata.NodeImage;
 import io.netty.buffer.ByteBuf;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -130,6 +131,11 @@ final class LeaderLink implements PeerChannel.Listener {
         environment.throttle().forget(follower);
         session.forget(follower.key());
         sendSoon();
+    }
+
+    /** See {@link PeerChannel#abortIfTo}; the link then connects anew. */
+    void disconnect(InetAddress abandoned) {
+        if (channel != null) channel.abortIfTo(abandoned);
     }
 
     /** Nothing is followed here any more. */

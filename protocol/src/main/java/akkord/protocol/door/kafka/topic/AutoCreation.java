@@ -21,6 +21,9 @@ final class AutoCreation {
 
     private static final int DEFAULT = -1;
 
+    /** A Metadata request has no timeout, and holds up the later requests on its connection. */
+    private static final int METADATA_TIMEOUT_MILLIS = 10_000;
+
     private final TopicContext context;
     private final TopicReadiness readiness;
 
@@ -62,7 +65,7 @@ final class AutoCreation {
                 .map(TopicResult::name)
                 .filter(name -> name != null)
                 .toList();
-        return readiness.await(version, names, timer).thenApply(done -> failures);
+        return readiness.await(version, names, METADATA_TIMEOUT_MILLIS, timer).thenApply(done -> failures);
     }
 
     /** Someone else may have made it in the meantime: then the client looks again. */

@@ -52,27 +52,30 @@ final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRe
                 refused.put(topic.name(), why.refusal());
             }
         }
-        create(call, request.validateOnly(), wanted).whenComplete((outcomes, fault) -> {
+        create(call, request, wanted).whenComplete((outcomes, fault) -> {
             if (fault == null) call.answer(answer(refused, wanted, outcomes));
             else call.fail(Failures.exception(fault));
         });
     }
 
-    private CompletionStage<TopicResults> create(Call call, boolean validateOnly, List<MorePartitions> wanted) {
+    private CompletionStage<TopicResults> create(
+            Call call, CreatePartitionsRequestData request, List<MorePartitions> wanted) {
+        boolean validateOnly = request.validateOnly();
         if (wanted.isEmpty()) return CompletableFuture.completedFuture(new TopicResults(List.of()));
         CompletionStage<TopicResults> asked =
                 context.controller().ask(replyTo -> new CreatePartitions(wanted, validateOnly, replyTo));
-        return validateOnly ? asked : asked.thenCompose(results -> serving(call, wanted, results));
+        return validateOnly ? asked : asked.thenCompose(results -> serving(call, request.timeoutMs(), wanted, results));
     }
 
-    private CompletionStage<TopicResults> serving(Call call, List<MorePartitions> wanted, TopicResults results) {
+    private CompletionStage<TopicResults> serving(
+            Call call, int timeoutMillis, List<MorePartitions> wanted, TopicResults results) {
         long version = results.results().stream()
                 .filter(result -> result.why() == null)
                 .mapToLong(TopicResult::version)
                 .max()
                 .orElse(0);
         List<String> names = wanted.stream().map(MorePartitions::topic).toList();
-        return readiness.await(version, names, call.eventLoop()).thenApply(done -> results);
+        return readiness.await(version, names, timeoutMillis, call.eventLoop()).thenApply(done -> results);
     }
 
     private static MorePartitions more(CreatePartitionsTopic topic) {

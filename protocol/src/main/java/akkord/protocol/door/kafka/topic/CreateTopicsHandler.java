@@ -75,10 +75,10 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestDat
         CompletionStage<TopicResults> asked =
                 context.controller().ask(replyTo -> new CreateTopics(topics, request.validateOnly(), replyTo));
         if (request.validateOnly()) return asked;
-        return asked.thenCompose(results -> serving(results, call));
+        return asked.thenCompose(results -> serving(results, call, request.timeoutMs()));
     }
 
-    private CompletionStage<TopicResults> serving(TopicResults results, Call call) {
+    private CompletionStage<TopicResults> serving(TopicResults results, Call call, int timeoutMillis) {
         List<String> made = new ArrayList<>();
         long version = 0;
         for (TopicResult result : results.results()) {
@@ -87,7 +87,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestDat
             version = Math.max(version, result.version());
         }
         if (made.isEmpty()) return CompletableFuture.completedFuture(results);
-        return readiness.await(version, made, call.eventLoop()).thenApply(done -> results);
+        return readiness.await(version, made, timeoutMillis, call.eventLoop()).thenApply(done -> results);
     }
 
     private static NewTopic topic(CreatableTopic topic) {

@@ -36,15 +36,21 @@ final class TopicReadiness {
 
     /**
      * Completes, on any thread and never exceptionally, once the metadata has {@code version} and every partition
-     * of {@code topics} has a leader that serves, or when that took too long.
+     * of {@code topics} has a leader that serves, on this node or another, or when that took too long.
+     *
+     * @param timeoutMillis the client's own timeout; the wait ends early enough for the response to arrive
      */
-    CompletionStage<Void> await(long version, Collection<String> topics, EventExecutor timer) {
-        long deadlineNanos = System.nanoTime() + atMost.toNanos();
+    CompletionStage<Void> await(long version, Collection<String> topics, int timeoutMillis, EventExecutor timer) {
+        Duration wait = Duration.ofMillis(Math.min(atMost.toMillis(), timeoutMillis - timeoutMillis / 5));
+        long deadlineNanos = System.nanoTime() + wait.toNanos();
         CompletableFuture<Void> ready = new CompletableFuture<>();
         context.metadata()
-                .await(image -> image.version() >= version, atMost)
+                .await(image -> image.version() >= version, wait)
                 .whenComplete((image, tooLong) -> look(topics, timer, deadlineNanos, FIRST_LOOK_MILLIS, ready));
-        return ready;
+        // The topics exist even if a node is late, so the client is still told of success.
+        CompletionStage<Void> everywhere =
+                context.metadata().awaitServingEverywhere(version, topics, wait).exceptionally(late -> null);
+        return ready.thenCompose(here -> everywhere);
     }
 
     private void look(
