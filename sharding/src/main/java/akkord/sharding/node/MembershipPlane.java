@@ -17,7 +17,9 @@ import akkord.sharding.event.ClusterLog;
 import akkord.sharding.event.EventExchange;
 import akkord.sharding.failover.FailoverSettings;
 import akkord.sharding.failover.FailureReporter;
+import akkord.sharding.failover.NodeLease;
 import akkord.sharding.failover.Pulse;
+import akkord.sharding.membership.AddressWatch;
 import akkord.sharding.membership.ClusterJoin;
 import akkord.sharding.membership.ForgottenVotes;
 import akkord.sharding.membership.Formation;
@@ -28,10 +30,12 @@ import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.node.StartPlan.JournalStart;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
+import java.net.InetAddress;
 import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** This node among the others: how it joins them, votes with them, watches them and leaves them. */
@@ -45,6 +49,7 @@ final class MembershipPlane {
     private final ClusterLog events;
     private final NodesFile nodesFile;
     private final ForgottenVotes forgotten = new ForgottenVotes();
+    private final ActorRef<AddressWatch.Command> addressWatch;
     /** Whether there is a journal that others could work with. */
     private volatile boolean takesIn;
 
@@ -66,13 +71,24 @@ final class MembershipPlane {
         this.events = events;
         this.nodesFile = new NodesFile(settings.dataFolder(), remembered);
         this.takesIn = plan.journal() == null || !plan.journal().isBegunHere();
+        this.addressWatch = system.systemActorOf(
+                AddressWatch.create(
+                        plan.others(), cache, effective.getDuration("akkord.failover.address-check-interval")),
+                "address-watch",
+                Props.empty());
+    }
+
+    /** @param disconnect told each IP address that another node has left */
+    void whenAddressIsLeft(Consumer<InetAddress> disconnect) {
+        addressWatch.tell(new AddressWatch.Subscribe(disconnect));
     }
 
     /** Completes when this node is a member, with whether it has formed the cluster; fails with a sentence. */
     CompletionStage<Boolean> join(DataFolder data, Clock clock) {
         system.systemActorOf(MembershipWatch.create(events.seenByAll()), "membership-watch", Props.empty());
         EventExchange.start(system, events);
-        system.systemActorOf(Pulse.create(settings.nodeId()), Pulse.NAME, Partition.dispatcher());
+        system.systemActorOf(
+                Pulse.create(settings.nodeId(), () -> cache.image().version()), Pulse.NAME, Partition.dispatcher());
         ClusterJoin.Start start =
                 new ClusterJoin.Start(settings.nodeId(), plan.others(), plan.formation(), plan.votesAnew());
         ClusterJoin.Inside inside = new ClusterJoin.Inside(
@@ -136,12 +152,20 @@ final class MembershipPlane {
     /** From now on this node tells of others that are gone, and hands over before it stops. @param self as registered */
     void takePart(NodeImage self, ControlPlane control, PartitionPlane partitions) {
         ReplicatedJournal journal = ReplicatedJournal.get(system);
+        FailoverSettings failover = FailoverSettings.from(effective.getConfig("akkord.failover"));
+        NodeLease lease = new NodeLease(cache, failover);
+        partitions.useLease(lease);
         FailureReporter.Surroundings around = new FailureReporter.Surroundings(
-                self, control.link(), cache, events, control::suspected, journal::nodeIsGone, partitions::cutOff);
-        ActorRef<FailureReporter.Command> started = system.systemActorOf(
-                FailureReporter.create(around, FailoverSettings.from(effective.getConfig("akkord.failover"))),
-                "failureReporter",
-                Props.empty());
+                self,
+                control.link(),
+                cache,
+                events,
+                control::suspected,
+                journal::nodeIsGone,
+                partitions::cutOff,
+                lease);
+        ActorRef<FailureReporter.Command> started =
+                system.systemActorOf(FailureReporter.create(around, failover), "failureReporter", Props.empty());
         failureReporter = started;
         control.link().listen(controller -> started.tell(FailureReporter.News.CONTROLLER_FOUND));
         HandOver ofThisNode = new HandOver(system, self, control.link(), cache, settings.bounds());
