@@ -1,7 +1,5 @@
 package akkord.protocol.security.sasl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import akkord.protocol.security.ScramCredential;
 import akkord.protocol.security.ScramMechanism;
 import akkord.protocol.security.authentication.AuthenticationException;
@@ -16,13 +14,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** SCRAM (RFC 5802) without channel binding, as Kafka's clients speak it. An unknown user is refused only where a wrong password is. */
+/**
+ * SCRAM (RFC 5802) without channel binding. An unknown user is refused only where a wrong password is.
+ *
+ * <p>Clients are written against Kafka, so this accepts what Kafka's server accepts beyond the RFC: the attribute {@code m=}, any
+ * value of {@code c=}, a prefix before the last nonce, and a proof that leaves out the last message's extensions. None of these
+ * weakens the proof: it covers the user and the server's fresh nonce, and the header that {@code c=} repeats grants nothing.
+ */
 final class ScramExchange implements SaslExchange {
 
     private static final Pattern FIRST = Pattern.compile(
-            "(?<header>[ny],(?:a=(?<authorized>[^,]*+))?,)(?<bare>n=(?<user>[^,]++),r=(?<nonce>[^,]++)(?<extensions>.*+))");
-    private static final Pattern LAST =
-            Pattern.compile("(?<signed>c=(?<header>[^,]++),r=(?<nonce>[^,]++).*),p=(?<proof>[A-Za-z0-9+/]++={0,2})");
+            "[ny],(?:a=(?<authorized>[^,]*+))?,(?:m=[^,]++,)?(?<bare>n=(?<user>[^,]++),r=(?<nonce>[^,]++)(?<extensions>.*+))",
+            Pattern.DOTALL);
+    private static final Pattern LAST = Pattern.compile(
+            "(?<required>c=[^,]*+,r=(?<nonce>[^,]++))(?<extensions>.*),p=(?<proof>[A-Za-z0-9+/]++={0,2})",
+            Pattern.DOTALL);
+    private static final Pattern DELEGATION_TOKEN = Pattern.compile(",tokenauth=(?i:true)(?:,|\\z)");
 
     private final ScramMechanism mechanism;
     private final Passwords passwords;
@@ -30,7 +37,7 @@ final class ScramExchange implements SaslExchange {
     private @Nullable Challenge challenge;
 
     /** @param transcript the first two messages, as both sides sign them */
-    private record Challenge(String user, String header, String clientNonce, String transcript) {}
+    private record Challenge(String user, String nonce, String transcript) {}
 
     ScramExchange(ScramMechanism mechanism, Passwords passwords, String serverNonce) {
         this.mechanism = mechanism;
@@ -46,30 +53,30 @@ final class ScramExchange implements SaslExchange {
 
     private SaslExchange.Reply first(Matcher message) {
         String user = SaslNames.unescaped(message.group("user"));
-        SaslNames.checkSame(SaslNames.unescaped(message.group("authorized")), user);
-        if (message.group("extensions").contains(",tokenauth=true"))
+        String authorized = message.group("authorized");
+        // Kafka does not unescape the authorization id.
+        if (!user.equals(authorized)) SaslNames.checkSame(SaslNames.unescaped(authorized), user);
+        if (DELEGATION_TOKEN.matcher(message.group("extensions")).find())
             throw new AuthenticationException("there are no delegation tokens");
         ScramCredential credential = credential(user);
-        String reply = "r=" + message.group("nonce") + serverNonce + ",s=" + base64(credential.salt()) + ",i="
-                + credential.iterations();
-        challenge = new Challenge(
-                user, message.group("header"), message.group("nonce"), message.group("bare") + "," + reply);
+        String nonce = message.group("nonce") + serverNonce;
+        String reply = "r=" + nonce + ",s=" + base64(credential.salt()) + ",i=" + credential.iterations();
+        challenge = new Challenge(user, nonce, message.group("bare") + "," + reply);
         return new SaslExchange.Reply(reply, null);
     }
 
     private SaslExchange.Reply last(Challenge asked, Matcher message) {
-        String nonce = asked.clientNonce() + serverNonce;
         // Older versions of librdkafka put their own part in front once more.
-        if (!List.of(nonce, asked.clientNonce() + nonce).contains(message.group("nonce"))
-                || !message.group("header").equals(base64(asked.header().getBytes(UTF_8))))
+        if (!message.group("nonce").endsWith(asked.nonce()))
             throw new AuthenticationException("the last message of SCRAM belongs to another login");
-        String signed = asked.transcript() + "," + message.group("signed");
+        String withoutExtensions = asked.transcript() + "," + message.group("required");
         ScramCredential credential = credential(asked.user());
-        if (!isProof(message.group("proof"), credential, signed))
-            throw AuthenticationException.wrongPassword(
-                    asked.user(), passwords.credential(asked.user(), mechanism).isPresent());
-        return new SaslExchange.Reply(
-                "v=" + base64(mechanism.hmac(credential.serverKey(), signed)), Identity.of(asked.user()));
+        for (String signed : List.of(withoutExtensions + message.group("extensions"), withoutExtensions))
+            if (isProof(message.group("proof"), credential, signed))
+                return new SaslExchange.Reply(
+                        "v=" + base64(mechanism.hmac(credential.serverKey(), signed)), Identity.of(asked.user()));
+        throw AuthenticationException.wrongPassword(
+                asked.user(), passwords.credential(asked.user(), mechanism).isPresent());
     }
 
     private boolean isProof(String text, ScramCredential credential, String signed) {
