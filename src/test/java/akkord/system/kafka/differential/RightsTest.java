@@ -123,6 +123,11 @@ class RightsTest {
                                     .toString())
                             .doesNotContain("classic", "payments");
                 case DESCRIBE_LOG_DIRS -> assertThat(answer.get("results")).isEmpty();
+                case CREATE_DELEGATION_TOKEN,
+                        RENEW_DELEGATION_TOKEN,
+                        EXPIRE_DELEGATION_TOKEN,
+                        DESCRIBE_DELEGATION_TOKEN ->
+                    assertThat(errors(answer)).containsExactly(Errors.DELEGATION_TOKEN_AUTH_DISABLED);
                 default ->
                     assertThat(errors(answer))
                             .as("%s: %s", kind, answer)

@@ -156,6 +156,10 @@ public final class RequestRights {
             // users, ACLs and quotas
             row(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, cluster(DESCRIBE)),
             row(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, cluster(ALTER)),
+            row(ApiKeys.CREATE_DELEGATION_TOKEN, nothing()),
+            row(ApiKeys.RENEW_DELEGATION_TOKEN, nothing()),
+            row(ApiKeys.EXPIRE_DELEGATION_TOKEN, nothing()),
+            row(ApiKeys.DESCRIBE_DELEGATION_TOKEN, nothing()),
             row(ApiKeys.DESCRIBE_ACLS, cluster(DESCRIBE)),
             row(ApiKeys.CREATE_ACLS, cluster(ALTER)),
             row(ApiKeys.DELETE_ACLS, cluster(ALTER)),
