@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.protocol.config.TextFile;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.MetadataCache;
@@ -8,7 +9,6 @@ import akkord.protocol.security.User;
 import akkord.protocol.security.admin.SecurityAdmin;
 import com.typesafe.config.Config;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,7 @@ final class FirstUser {
 
     private static String firstLine(Path file) {
         try {
-            return Files.readString(file).lines().findFirst().orElse("");
+            return TextFile.read(file).lines().findFirst().orElse("");
         } catch (IOException unreadable) {
             throw new StartFailedException(BLOCK + ".password-file cannot be read: " + file, unreadable);
         }

@@ -1,5 +1,7 @@
 package akkord.sharding.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import akka.Done;
 import akka.actor.BootstrapSetup;
 import akka.actor.Cancellable;
@@ -10,6 +12,7 @@ import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.DeclaredListeners;
 import akkord.protocol.config.SecurityProtocol;
+import akkord.protocol.config.TextFile;
 import akkord.protocol.door.kafka.connection.ListenerPort;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.authentication.ClusterSecret;
@@ -38,6 +41,7 @@ final class PortSecurity {
     private static final Logger LOG = LoggerFactory.getLogger(PortSecurity.class);
     private static final String SECRET = "akkord.cluster.secret";
     private static final String SECRET_FILE = "akkord.cluster.secret-file";
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private PortSecurity() {}
 
@@ -65,9 +69,16 @@ final class PortSecurity {
         if (!text.isEmpty())
             throw new SettingsException(SECRET + " and " + SECRET_FILE + " are both set: leave one out");
         try {
-            return Optional.of(Files.readString(Path.of(file)));
+            byte[] bytes = Files.readAllBytes(Path.of(file));
+            // Released nodes count the byte-order mark of UTF-8 as part of the secret, and a rolling upgrade must not
+            // change it.
+            if (!new String(bytes, UTF_8).startsWith(BYTE_ORDER_MARK)) return Optional.of(TextFile.decode(bytes));
+            LOG.warn(
+                    "{} begins with a byte-order mark, which is part of the secret: every node needs this very file",
+                    file);
+            return Optional.of(BYTE_ORDER_MARK + TextFile.decode(bytes));
         } catch (IOException unreadable) {
-            throw new SettingsException(SECRET_FILE + ": cannot read " + file + " as text: " + unreadable, unreadable);
+            throw new SettingsException(SECRET_FILE + ": cannot read " + file + ": " + unreadable, unreadable);
         }
     }
 

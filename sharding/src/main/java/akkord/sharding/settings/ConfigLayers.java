@@ -1,9 +1,11 @@
 package akkord.sharding.settings;
 
+import akkord.protocol.config.TextFile;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
@@ -80,13 +82,9 @@ public record ConfigLayers(
         if (!Files.isRegularFile(file)) throw new SettingsException("there is no configuration file " + file);
         if (!Files.isReadable(file)) throw new SettingsException("cannot read the configuration file " + file);
         try {
-            String text = ConfigText.of(file);
+            String text = TextFile.read(file);
             if (PropertiesFile.isOne(file)) return PropertiesFile.parse(file, text, PASSED_ON_BLOCKS, remarks::add);
-            return ConfigFactory.parseString(
-                    ConfigText.withPlainQuotes(text),
-                    ConfigParseOptions.defaults()
-                            .setOriginDescription(file.toString())
-                            .appendIncluder(new IncludedFiles(file, null)));
+            return ConfigText.parse(file, text, ConfigSyntax.CONF, 0);
         } catch (ConfigException e) {
             throw Secrets.without("ill-formed configuration", e);
         } catch (IOException e) {

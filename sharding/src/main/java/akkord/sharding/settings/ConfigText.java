@@ -1,44 +1,27 @@
 package akkord.sharding.settings;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
 import java.nio.file.Path;
 
-/** The text of a configuration file, whatever program has saved it: UTF-8, UTF-16 with its mark, or a code page. */
+/** Parses the text of a configuration file, or of a file that one includes, with the files that it includes. */
 final class ConfigText {
-
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     private ConfigText() {}
 
-    static String of(Path file) throws IOException {
-        String text = decoded(Files.readAllBytes(file));
-        return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-    }
-
-    private static String decoded(byte[] bytes) {
-        if (startsWith(bytes, 0xFF, 0xFE)) return new String(bytes, StandardCharsets.UTF_16LE);
-        if (startsWith(bytes, 0xFE, 0xFF)) return new String(bytes, StandardCharsets.UTF_16BE);
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException notUtf8) {
-            return new String(bytes, Charset.forName("windows-1252"));
-        }
-    }
-
-    private static boolean startsWith(byte[] bytes, int first, int second) {
-        return bytes.length >= 2 && (bytes[0] & 0xFF) == first && (bytes[1] & 0xFF) == second;
+    static Config parse(Path file, String text, ConfigSyntax syntax, int includeDepth) {
+        return ConfigFactory.parseString(
+                syntax == ConfigSyntax.CONF ? withPlainQuotes(text) : text,
+                ConfigParseOptions.defaults()
+                        .setSyntax(syntax)
+                        .setOriginDescription(file.toString())
+                        .appendIncluder(new IncludedFiles(file, includeDepth, null)));
     }
 
     /** With the quotes of text processors, where they stand for those of HOCON, as such: not in comments, nor inside quotes. */
-    static String withPlainQuotes(String hocon) {
+    private static String withPlainQuotes(String hocon) {
         StringBuilder plain = new StringBuilder(hocon);
         boolean quoted = false;
         boolean comment = false;

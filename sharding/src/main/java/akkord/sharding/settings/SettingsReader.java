@@ -4,6 +4,7 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.domain.RefusedException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -50,13 +51,16 @@ public final class SettingsReader {
     }
 
     /**
-     * The block {@code broker}, typed.
+     * The block {@code broker}, typed, with {@code akkord.rack} as {@code broker.rack}.
      *
      * @throws SettingsException where single keys are right and do not go together
      */
     public static BrokerSettings broker(ConfigLayers layers) {
         try {
-            return BrokerSettings.from(BrokerBlock.of(layers.effective()));
+            Config all = layers.effective();
+            String rack = all.getString("akkord.rack").strip();
+            if (!rack.isEmpty()) all = all.withValue(KAFKAS_RACK, ConfigValueFactory.fromAnyRef(rack));
+            return BrokerSettings.from(BrokerBlock.of(all));
         } catch (RefusedException e) {
             throw new SettingsException(e.refusal().message(), e);
         }

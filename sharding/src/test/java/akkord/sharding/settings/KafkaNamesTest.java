@@ -5,13 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Configuration as people have it: a Kafka broker's own file, its names in other places, files of all kinds of programs. */
 class KafkaNamesTest {
@@ -132,6 +137,42 @@ class KafkaNamesTest {
         assertThat(SettingsReader.read(file("application.conf", "include \"common\""))
                         .nodeId())
                 .isEqualTo(8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,\\r", "UTF-8,\\r\\n", "UTF-16,\\r", "windows-1252,\\r"})
+    void aFileAndThoseItIncludesMayHaveAnyLineEndsAndEncoding(String charset, String lineEnd) throws IOException {
+        Path byPath = folder.resolve("rack.conf");
+        Map<String, String> files = Map.of(
+                "application.conf",
+                        "# this node\nakkord.node-id = 7\ninclude required(\"sub/ports\")\ninclude file("
+                                + ConfigUtil.quoteString(byPath.toString()) + ")\n",
+                "sub/ports.conf", "// ports\nakkord.kafka.port = 19092\ninclude \"grpc.properties\"\n",
+                "sub/grpc.properties", "# gRPC\nakkord.grpc.port=18080\n",
+                "rack.conf", "# rack\nakkord.rack = \"Zürich\"\n");
+        Files.createDirectory(folder.resolve("sub"));
+        for (Map.Entry<String, String> file : files.entrySet())
+            Files.writeString(
+                    folder.resolve(file.getKey()),
+                    file.getValue().replace("\n", lineEnd.translateEscapes()),
+                    Charset.forName(charset));
+
+        ConfigLayers layers = ConfigLayers.load(folder.resolve("application.conf"), List.of(), new Properties());
+
+        assertThat(SettingsReader.read(layers))
+                .extracting(NodeSettings::nodeId, NodeSettings::kafkaPort, NodeSettings::grpcPort, NodeSettings::rack)
+                .containsExactly(7, 19092, 18080, "Zürich");
+        assertThat(SettingsReader.broker(layers).rack()).contains("Zürich");
+    }
+
+    @Test
+    void aMissingIncludeIsRefusedOnlyIfItIsRequired() throws IOException {
+        assertThat(file("application.conf", "include \"absent\"").remarks()).isEmpty();
+        assertThatThrownBy(() -> file("application.conf", "include required(\"absent.conf\")"))
+                .isInstanceOf(SettingsException.class)
+                .hasMessageContaining("absent.conf");
+        assertThatThrownBy(() -> file("application.conf", "include \"application.conf\""))
+                .isInstanceOf(SettingsException.class);
     }
 
     private ConfigLayers file(String name, String text) throws IOException {

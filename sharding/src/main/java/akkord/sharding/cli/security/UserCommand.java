@@ -1,7 +1,6 @@
 package akkord.sharding.cli.security;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import akkord.protocol.config.TextFile;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.RemoveUserRequest;
 import akkord.protocol.grpc.v1.SetUserRequest;
@@ -10,10 +9,8 @@ import akkord.protocol.grpc.v1.UserSummary;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.SecurityMethods;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -71,9 +68,9 @@ public final class UserCommand {
     private static String newPassword(String name) throws IOException {
         Console console = System.console();
         if (console == null) {
-            String line = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
-            if (line == null) throw new CommandFailedException("Give the password of " + name + " on standard input.");
-            return line;
+            return TextFile.firstLine(System.in)
+                    .orElseThrow(
+                            () -> new CommandFailedException("Give the password of " + name + " on standard input."));
         }
         char[] typed = console.readPassword("New password of %s: ", name);
         if (typed == null || !Arrays.equals(typed, console.readPassword("Once more: ")))
