@@ -36,7 +36,7 @@ public final class BearerTokens {
 
     private static final String KEYS = "sasl.oauthbearer.jwks.endpoint.url";
 
-    /** A token comes with every call of gRPC; its signature is checked so often. */
+    /** A token comes with every call of gRPC; its signature is checked so often, and after each refresh of the keys. */
     private static final long CONFIRMED_MILLIS = 60_000;
 
     private static final int CONFIRMED_MAX = 10_000;
@@ -53,7 +53,7 @@ public final class BearerTokens {
 
     private final JwtConsumer rules;
     private final String userClaim;
-    private final int skewSeconds;
+    private final SigningKeys signingKeys;
     private final CheckingThread thread;
     private final Map<String, Confirmed> confirmed = new ConcurrentHashMap<>();
 
@@ -66,13 +66,21 @@ public final class BearerTokens {
     public BearerTokens(
             ListenerConfig settings, AuthenticationBounds bounds, Supplier<List<X509Certificate>> authorities) {
         userClaim = settings.required("sasl.oauthbearer.sub.claim.name");
-        skewSeconds = (int) settings.number("sasl.oauthbearer.clock.skew.seconds");
+        Duration refresh = Duration.ofMillis(settings.number("sasl.oauthbearer.jwks.endpoint.refresh.ms"));
+        Duration backoff = Duration.ofMillis(settings.number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms"));
+        signingKeys = new SigningKeys(bounds.jwksTimeout(), refresh, backoff, authorities);
+        HttpsJwks keys = new HttpsJwks(address(settings));
+        keys.setSimpleHttpGet(signingKeys);
+        keys.setDefaultCacheDuration(refresh.toSeconds());
+        // The library skips every fetch within this time after the last one, also one that is due.
+        keys.setRefreshReprieveThreshold(Math.min(backoff.toMillis(), TimeUnit.SECONDS.toMillis(refresh.toSeconds())));
+        keys.setRetainCacheOnErrorDuration(Math.max(1, backoff.toSeconds()));
         thread = new CheckingThread("akkord-tokens", bounds.waitingMax());
         JwtConsumerBuilder builder = new JwtConsumerBuilder()
                 .setJwsAlgorithmConstraints(AlgorithmConstraints.DISALLOW_NONE)
-                .setVerificationKeyResolver(new HttpsJwksVerificationKeyResolver(keys(settings, bounds, authorities)))
+                .setVerificationKeyResolver(new HttpsJwksVerificationKeyResolver(keys))
                 .setRequireExpirationTime()
-                .setAllowedClockSkewInSeconds(skewSeconds);
+                .setAllowedClockSkewInSeconds((int) settings.number("sasl.oauthbearer.clock.skew.seconds"));
         String issuer = settings.text("sasl.oauthbearer.expected.issuer");
         if (issuer != null) builder.setExpectedIssuer(issuer);
         List<String> audience = settings.list("sasl.oauthbearer.expected.audience");
@@ -80,22 +88,14 @@ public final class BearerTokens {
         rules = builder.build();
     }
 
-    private static HttpsJwks keys(
-            ListenerConfig settings, AuthenticationBounds bounds, Supplier<List<X509Certificate>> authorities) {
+    private static String address(ListenerConfig settings) {
         String address = settings.text(KEYS);
         if (address == null || !address.matches("(https?://|file:/)\\S+"))
             throw new IllegalArgumentException(
                     "OAUTHBEARER takes signed tokens only: set " + KEYS + " to an https: or file: address");
         if (address.startsWith("file:") && !Files.isReadable(Path.of(URI.create(address))))
             throw new IllegalArgumentException(KEYS + ": cannot read " + address);
-        Duration backoff = Duration.ofMillis(settings.number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms"));
-        HttpsJwks keys = new HttpsJwks(address);
-        keys.setSimpleHttpGet(new SigningKeys(bounds.jwksTimeout(), backoff, authorities));
-        keys.setDefaultCacheDuration(
-                TimeUnit.MILLISECONDS.toSeconds(settings.number("sasl.oauthbearer.jwks.endpoint.refresh.ms")));
-        keys.setRefreshReprieveThreshold(backoff.toMillis());
-        keys.setRetainCacheOnErrorDuration(Math.max(1, backoff.toSeconds()));
-        return keys;
+        return address;
     }
 
     CompletionStage<Identity> check(String token) {
@@ -106,8 +106,8 @@ public final class BearerTokens {
         return thread.check(() -> {
             Identity identity = verified(token);
             if (confirmed.size() >= CONFIRMED_MAX) confirmed.clear();
-            confirmed.put(
-                    digest, new Confirmed(identity, Math.min(identity.expiresAtMillis(), now + CONFIRMED_MILLIS)));
+            long untilMillis = Math.min(signingKeys.nextFetchMillis(), now + CONFIRMED_MILLIS);
+            confirmed.put(digest, new Confirmed(identity, Math.min(identity.expiresAtMillis(), untilMillis)));
             return identity;
         });
     }
@@ -117,8 +117,9 @@ public final class BearerTokens {
             JwtClaims claims = rules.processToClaims(token);
             if (!(claims.getClaimValue(userClaim) instanceof String user) || user.isBlank())
                 throw new AuthenticationException("the token names no user in its claim " + userClaim);
+            // As in Kafka, the clock skew lets a late login pass, but does not lengthen the session.
             return new Identity(
-                    user, TimeUnit.SECONDS.toMillis(claims.getExpirationTime().getValue() + skewSeconds));
+                    user, TimeUnit.SECONDS.toMillis(claims.getExpirationTime().getValue()));
         } catch (MalformedClaimException malformed) {
             throw new AuthenticationException("the token is ill-formed");
         } catch (InvalidJwtException invalid) {

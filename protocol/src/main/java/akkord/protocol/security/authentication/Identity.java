@@ -23,6 +23,10 @@ public record Identity(String user, long expiresAtMillis, boolean node) {
         return new Identity(user, NEVER);
     }
 
+    public boolean hasExpired() {
+        return System.currentTimeMillis() >= expiresAtMillis;
+    }
+
     public Caller caller(InetAddress address) {
         return node ? Caller.node(address) : Caller.user(user, address);
     }

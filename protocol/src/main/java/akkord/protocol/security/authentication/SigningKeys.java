@@ -1,8 +1,9 @@
 package akkord.protocol.security.authentication;
 
+import akkord.protocol.config.TextFile;
+import com.google.common.math.LongMath;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -23,36 +24,48 @@ final class SigningKeys implements SimpleGet {
     private static final int OK = 200;
 
     private final Duration timeout;
+    private final Duration refresh;
     private final Duration backoff;
     private final Supplier<List<X509Certificate>> authorities;
     private long retryAtNanos = System.nanoTime();
+    private volatile long nextFetchMillis;
 
-    SigningKeys(Duration timeout, Duration backoff, Supplier<List<X509Certificate>> authorities) {
+    SigningKeys(Duration timeout, Duration refresh, Duration backoff, Supplier<List<X509Certificate>> authorities) {
         this.timeout = timeout;
+        this.refresh = refresh;
         this.backoff = backoff;
         this.authorities = authorities;
     }
 
+    /** Since the epoch. Until then the cached keys count, so a token that one of them has signed needs no second check. */
+    long nextFetchMillis() {
+        return nextFetchMillis;
+    }
+
+    /** Without the issuer's headers: its Cache-Control or Expires would overrule the refresh interval, and keep a withdrawn key. */
     @Override
     public synchronized SimpleResponse get(String address) throws IOException {
         if (System.nanoTime() - retryAtNanos < 0) throw new IOException("it has failed a moment ago");
+        long nowMillis = System.currentTimeMillis();
         try {
-            return fetch(URI.create(address));
+            String keys = fetch(URI.create(address));
+            nextFetchMillis = LongMath.saturatedAdd(nowMillis, refresh.toMillis());
+            return new Response(OK, "OK", Map.of(), keys);
         } catch (IOException failed) {
+            nextFetchMillis = LongMath.saturatedAdd(nowMillis, backoff.toMillis());
             retryAtNanos = System.nanoTime() + backoff.toNanos();
             LOG.warn("cannot get the keys for tokens from {}: {}", address, failed.toString());
             throw failed;
         }
     }
 
-    private SimpleResponse fetch(URI address) throws IOException {
-        if (address.getScheme().equals("file"))
-            return new Response(OK, "OK", Map.of(), Files.readString(Path.of(address)));
+    private String fetch(URI address) throws IOException {
+        if (address.getScheme().equals("file")) return TextFile.read(Path.of(address));
         Get get = new Get();
         get.setConnectTimeout((int) timeout.toMillis());
         get.setReadTimeout((int) timeout.toMillis());
         get.setRetries(0);
         if (address.getScheme().equals("https")) get.setTrustedCertificates(authorities.get());
-        return get.get(address.toString());
+        return get.get(address.toString()).getBody();
     }
 }

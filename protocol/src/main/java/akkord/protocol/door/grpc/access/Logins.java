@@ -131,10 +131,10 @@ public final class Logins {
     }
 
     private CompletionStage<Login> bearer(HttpRequest request, String token) {
-        return listener.authenticator()
-                .bearer(token)
-                .thenApply(identity ->
-                        login(request, identity, () -> System.currentTimeMillis() < identity.expiresAtMillis()));
+        return listener.authenticator().bearer(token).thenApply(identity -> {
+            if (identity.hasExpired()) throw new AuthenticationException("the token has expired");
+            return login(request, identity, () -> !identity.hasExpired());
+        });
     }
 
     private CompletionStage<Login> slowIfRefused(CompletionStage<Login> check) {
