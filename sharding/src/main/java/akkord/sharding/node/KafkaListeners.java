@@ -72,6 +72,15 @@ record KafkaListeners(List<ListenerPort> ports, List<ListenerAddress> advertised
         }
     }
 
+    List<ListenerAddress> bound() {
+        return ports.stream()
+                .map(port -> new ListenerAddress(
+                        port.security().name(),
+                        port.address().getHostString(),
+                        port.address().getPort()))
+                .toList();
+    }
+
     int interBrokerPort() {
         return advertised.get(0).port();
     }

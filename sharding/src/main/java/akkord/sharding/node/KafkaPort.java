@@ -5,6 +5,7 @@ import akkord.actors.group.core.consumer.TopicRegex;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
+import akkord.protocol.domain.ListenerAddress;
 import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.door.kafka.KafkaDoorContext;
 import akkord.protocol.door.kafka.KafkaDoorSettings;
@@ -19,6 +20,7 @@ import akkord.protocol.share.ShareAccess;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.node.NodeStop.Step;
 import com.typesafe.config.Config;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -53,6 +55,8 @@ final class KafkaPort {
             TransactionAccess transactions,
             BrokerSettings settings,
             LogFolders logFolders,
+            boolean hasControllerRole,
+            List<ListenerAddress> boundListeners,
             QuotaLedger quotas,
             Supplier<JournalQuorum> journal)
             implements KafkaDoorContext {

@@ -238,6 +238,8 @@ final class NodeStart {
                                 transactions.access(),
                                 broker,
                                 logs.join(),
+                                settings.controllerRole(),
+                                listeners.bound(),
                                 quotas,
                                 control.quorum()::latest)),
                 BESIDE);

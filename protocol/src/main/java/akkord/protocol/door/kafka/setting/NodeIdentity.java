@@ -7,7 +7,6 @@ import akkord.protocol.door.kafka.setting.ConfigValues.Given;
 import akkord.protocol.metadata.NodeImage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -28,7 +27,8 @@ final class NodeIdentity {
                 .collect(Collectors.joining(","));
         values.add(value("log.dirs", ConfigType.LIST, folders, "Where the logs are, in the data folders (--data)."));
         values.add(value("log.dir", ConfigType.LIST, folders, "The same under its older name."));
-        values.add(value("process.roles", ConfigType.LIST, "broker,controller", "Every node does everything."));
+        String roles = context.hasControllerRole() ? "broker,controller" : "broker";
+        values.add(value("process.roles", ConfigType.LIST, roles, "Every node is a broker (akkord.cluster.roles)."));
         NodeImage self = context.metadata().image().nodes().get(context.nodeId());
         if (self == null) return values;
         String address = new DeclaredListeners(context.settings()::text)
@@ -36,7 +36,11 @@ final class NodeIdentity {
                         .flatMap(name -> self.listener(name).stream())
                         .map(ListenerAddress::toString)
                         .collect(Collectors.joining(","));
-        String bound = Objects.requireNonNullElse(context.settings().text("listeners"), address);
+        String bound = context.boundListeners().isEmpty()
+                ? address
+                : context.boundListeners().stream()
+                        .map(ListenerAddress::toString)
+                        .collect(Collectors.joining(","));
         values.add(value("listeners", ConfigType.LIST, bound, "Where the node listens."));
         values.add(value("advertised.listeners", ConfigType.LIST, address, "Where clients reach the node."));
         return values;

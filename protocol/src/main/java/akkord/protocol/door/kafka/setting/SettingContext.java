@@ -2,9 +2,11 @@ package akkord.protocol.door.kafka.setting;
 
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.controller.ControllerAccess;
+import akkord.protocol.domain.ListenerAddress;
 import akkord.protocol.door.kafka.handler.NodeLoggers;
 import akkord.protocol.door.kafka.handler.NodeState;
 import akkord.protocol.partition.LogFolders;
+import java.util.List;
 
 /** What requests about settings need of their node. */
 public interface SettingContext extends NodeState {
@@ -13,6 +15,16 @@ public interface SettingContext extends NodeState {
 
     /** This node's settings from its file; dynamic ones are in the metadata. */
     BrokerSettings settings();
+
+    /** Whether this node has the role {@code controller}. */
+    default boolean hasControllerRole() {
+        return true;
+    }
+
+    /** Where the listeners are bound, whichever settings or flags have said so. Empty: not known. */
+    default List<ListenerAddress> boundListeners() {
+        return List.of();
+    }
 
     /** Where the logs are. */
     LogFolders logFolders();
