@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ class HttpConsumersTest {
 
     @RegisterExtension
     static final HttpNode NODE = new HttpNode();
+
+    private static final String BY_HAND = "'auto.commit.enable':'false'";
 
     private final Http http = NODE.http();
 
@@ -224,12 +227,153 @@ class HttpConsumersTest {
                     .get(consumer.base() + "/records")
                     .refused(40601, "json");
             consumer.post("/subscription", "{'topic_pattern':'('}").refused(422, "missing closing");
-            consumer.post("/assignments", "{'partitions':[{'topic':'absent','partition':0}]}")
-                    .refused(40401, "absent");
+            consumer.post("/positions", "{'timestamps':[{'topic':'t','partition':0,'timestamp':'noon'}]}")
+                    .refused(422, "timestamp");
+            http.get(consumer.base() + "/records?timeout=soon").refused(400, "timeout");
             consumer.post("/positions", "{'offsets':[{'topic':'t','partition':0,'offset':1}]}")
                     .refused(40903, "not assigned");
             assertThat(http.send("HEAD", consumer.base() + "/records", "").status())
                     .isEqualTo(405);
+        }
+    }
+
+    @Test
+    void aConsumerThatCommitsByHandCommitsNothingByPolling() {
+        http.produce("by-hand", 0, 0, 3);
+        try (RestConsumer consumer = RestConsumer.of(http, "by-hand", "'auto.offset.reset':'latest'", BY_HAND)
+                .subscribe("by-hand")) {
+            Eventually.holds(
+                    "it has the partition",
+                    Http.PATIENCE,
+                    () -> consumer.poll(1).isEmpty() && consumer.partitions() == 1);
+            assertThat(consumer.poll(1)).isEmpty();
+            assertThat(committed(consumer)).isEmpty();
+
+            assertThat(consumer.post("/offsets", "").succeeded()).isEqualTo(json("[]"));
+            assertThat(committed(consumer)).containsExactly("3");
+        }
+    }
+
+    @Test
+    void aConsumerSeeksByTime() {
+        NODE.create("timed", 2);
+        long second = System.currentTimeMillis() / 1000 - 600;
+        http.produce("timed", 1, 10, 12);
+        for (int value = 0; value < 3; value++)
+            http.post(
+                            "/topics/timed/partitions/1",
+                            "{'records':[{'partition':'0','value':%d,'timestamp':%d}]}"
+                                    .formatted(value, (second + 100 * value) * 1000))
+                    .succeeded();
+        String seek = "'timestamps':[{'topic':'timed','partition':0,'timestamp':%s}]";
+        try (RestConsumer consumer = RestConsumer.of(http, "timed", "'auto.offset.reset':'latest'")) {
+            consumer.post(
+                            "/assignments",
+                            "{'partitions':[{'topic':'timed','partition':0},{'topic':'timed','partition':1}]}")
+                    .succeeded();
+            consumer.post("/positions", "{" + seek.formatted("'" + Instant.ofEpochSecond(second + 1) + "'") + "}")
+                    .succeeded();
+            assertThat(consumer.take(2)).containsExactly(1, 2);
+            consumer.post(
+                            "/positions",
+                            "{'offsets':[{'topic':'timed','partition':1,'offset':'1'}]," + seek.formatted(second + 200)
+                                    + "}")
+                    .succeeded();
+            assertThat(consumer.take(2)).containsExactlyInAnyOrder(2, 11);
+            consumer.post("/positions", "{" + seek.formatted(second + 86_400) + "}")
+                    .succeeded();
+            http.produce("timed", 0, 3, 4);
+            assertThat(consumer.take(1)).containsExactly(3);
+        }
+    }
+
+    @Test
+    void aConsumerMayBeginSomeTimeBackOrNowhere() {
+        long old = System.currentTimeMillis() - 7_200_000;
+        http.post("/topics/reset", "{'records':[{'value':0,'timestamp':" + old + "}]}")
+                .succeeded();
+        http.produce("reset", 0, 1, 3);
+        try (RestConsumer recent = RestConsumer.of(http, "recent", "'auto.offset.reset':'by_duration:PT1H'")
+                .subscribe("reset")) {
+            assertThat(recent.take(2)).containsExactly(1, 2);
+        }
+        try (RestConsumer strict =
+                RestConsumer.of(http, "strict", "'auto.offset.reset':'none'").subscribe("reset")) {
+            http.get(strict.base() + "/records?timeout=45000").refused(40903, "auto.offset.reset is none");
+            strict.post("/positions", "{'offsets':[{'topic':'reset','partition':0,'offset':2}]}")
+                    .succeeded();
+            assertThat(strict.take(1)).containsExactly(2);
+        }
+    }
+
+    @Test
+    void aCommitKeepsItsMetadata() {
+        http.produce("noted", 0, 0, 1);
+        String commit = "{'offsets':[{'topic':'noted','partition':0,'offset':0,'metadata':'%s'}]}";
+        try (RestConsumer consumer = RestConsumer.of(http, "noted", BY_HAND)) {
+            consumer.post("/offsets", commit.formatted("outside")).succeeded();
+            assertThat(consumer.get("/offsets").findValuesAsText("metadata")).containsExactly("outside");
+            consumer.subscribe("noted");
+            Eventually.holds("it has the partition", Http.PATIENCE, () -> consumer.partitions() == 1);
+            consumer.post("/offsets", commit.formatted("member")).succeeded();
+            assertThat(consumer.get("/offsets").findValuesAsText("metadata")).containsExactly("member");
+        }
+    }
+
+    @Test
+    void aChosenPartitionNeedNotExistYet() {
+        http.produce("present", 0, 0, 1);
+        try (RestConsumer consumer = RestConsumer.of(http, "early")) {
+            consumer.post(
+                            "/assignments",
+                            "{'partitions':[{'topic':'coming','partition':0},{'topic':'present','partition':0},{'topic':'present','partition':9}]}")
+                    .succeeded();
+            assertThat(consumer.take(1)).containsExactly(0);
+            http.produce("coming", 0, 1, 2);
+            assertThat(consumer.take(1)).containsExactly(1);
+        }
+    }
+
+    @Test
+    void aRequestWaitsForTheMinimumOfBytesOrItsTimeout() {
+        http.produce("minimum", 0, 0, 1);
+        try (RestConsumer consumer = RestConsumer.of(http, "minimum", "'fetch.min.bytes':5")) {
+            consumer.post("/assignments", "{'partitions':[{'topic':'minimum','partition':0}]}")
+                    .succeeded();
+            assertThat(consumer.get("/records?timeout=300")).hasSize(1);
+            http.produce("minimum", 0, 1, 2);
+            var waiting = Http.beside(() -> consumer.get("/records?timeout=45000"));
+            Eventually.holds("the request has begun", Http.PATIENCE, () -> committed(consumer)
+                    .contains("1"));
+            assertThat(consumer.partitions()).isOne();
+            http.produce("minimum", 0, 2, 6);
+            assertThat(Http.await(waiting)).hasSize(5);
+        }
+    }
+
+    @Test
+    void whatTheRestProxyToleratesIsTolerated() {
+        http.produce("lenient", 0, 0, 3);
+        Http avro = http.with("Content-Type", "application/vnd.kafka.avro.v2+json");
+        try (RestConsumer consumer =
+                RestConsumer.of(avro, "lenient", "'id':'wins'", "'name':'loses'", "'requestWaitMs':45000")) {
+            assertThat(consumer.base()).endsWith("/wins");
+            consumer.post("/subscription", "{'topics':['lenient'],'topic_pattern':'other'}")
+                    .succeeded();
+            consumer.post("/subscription", "{}").succeeded();
+            assertThat(consumer.get("/records?timeout=-1&max_bytes=0")).hasSize(3);
+            consumer.post("/positions", "{}").succeeded();
+            consumer.post("/subscription", "{'topics':[]}").succeeded();
+            consumer.post("/assignments", "{'partitions':[{'topic':'lenient','partition':0}]}")
+                    .succeeded();
+        }
+    }
+
+    @Test
+    void theBaseUriHasTheAddressThatTheClientHasUsed() {
+        String mapped = NODE.node().server().replace("127.0.0.1", "localhost");
+        try (RestConsumer consumer = RestConsumer.of(new Http(mapped), "mapped")) {
+            assertThat(consumer.base()).startsWith("http://" + mapped + "/consumers/mapped/");
         }
     }
 

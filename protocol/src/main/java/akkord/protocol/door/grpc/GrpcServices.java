@@ -213,7 +213,8 @@ final class GrpcServices {
                 context.transactions(),
                 context.groups(),
                 context.metadata(),
-                position -> groups.toCommit(position.getTopic(), position.getPartition(), position.getOffset()),
+                position -> groups.toCommit(
+                        position.getTopic(), position.getPartition(), position.getOffset(), position.getMetadata()),
                 settings);
         return new TransactionsService(
                 inside, new OpenTransactions(context.peers(system), context.leaders(), context.transactions()));

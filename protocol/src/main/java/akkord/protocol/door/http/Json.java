@@ -116,14 +116,6 @@ public final class Json {
         return object.path(field).textValue();
     }
 
-    /** A whole number from 0 to {@code max}. */
-    public static long number(JsonNode object, String field, long max) {
-        JsonNode value = object.path(field);
-        if (!value.isIntegralNumber() || !value.canConvertToLong() || value.asLong() < 0 || value.asLong() > max)
-            throw wrongField(field, "a whole number from 0 to " + max);
-        return value.asLong();
-    }
-
     public static List<JsonNode> list(JsonNode object, String field) {
         if (!object.path(field).isArray()) throw wrongField(field, "an array");
         List<JsonNode> elements = new ArrayList<>();

@@ -63,6 +63,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private @Nullable GroupReading reading;
     private boolean atMostOnce;
     private boolean withRecords;
+    private boolean commitsStart;
     private boolean pulling;
     private boolean committing;
     private @Nullable CompletableFuture<Done> taken;
@@ -136,6 +137,8 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         }
         atMostOnce = join.getDelivery() == Delivery.DELIVERY_AT_MOST_ONCE;
         withRecords = !join.getWithoutRecords();
+        commitsStart = !join.getWithoutStartCommit();
+        if (!commitsStart) known = KnownPartitions.existing(join.getTopicsList(), image());
         Membership mine = new Membership(context, join);
         membership = mine;
         reading = new GroupReading(context.fetch(), join.getStart(), join.getMaxBytes(), join.getUncommitted());
@@ -159,6 +162,10 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private void join() {
         phase = Phase.JOINING;
         rounds.next();
+        if (!commitsStart) {
+            rounds.whenAnswered(mine().join(), this::onJoined);
+            return;
+        }
         rounds.whenAnswered(mine().known(image()), (partitions, why) -> {
             known = partitions;
             if (partitions == null) joinAgainLater();
@@ -227,7 +234,8 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         rounds.whenAnswered(reading().bounds(), (bounds, failed) -> {
             Map<TopicPartition, Long> begun =
                     bounds == null ? Map.of() : reading().beginnings(bounds);
-            if (begun.isEmpty()) next.run();
+            if (!commitsStart) reading().begin(begun);
+            if (begun.isEmpty() || !commitsStart) next.run();
             else
                 rounds.whenAnswered(mine().begin(begun), (why, unanswered) -> {
                     if (why == null && unanswered == null) {
@@ -302,7 +310,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         // whatever the phase is by then: the coordinator knows whose commits count
         getContext()
                 .pipeToSelf(
-                        mine().commit(commit.getGeneration(), GroupReading.offsets(commit)),
+                        mine().commit(commit.getGeneration(), GroupReading.offsets(commit), GroupReading.notes(commit)),
                         (kept, why) -> new Continuation(() -> committed(Membership.refusal(kept))));
     }
 

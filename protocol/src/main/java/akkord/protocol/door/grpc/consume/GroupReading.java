@@ -166,6 +166,12 @@ final class GroupReading {
         return offsets;
     }
 
+    static Map<TopicPartition, String> notes(CommitPositions commit) {
+        Map<TopicPartition, String> notes = new HashMap<>();
+        for (Position position : commit.getPositionsList()) notes.put(of(position), position.getMetadata());
+        return notes;
+    }
+
     private static TopicPartition of(Position position) {
         return new TopicPartition(position.getTopic(), position.getPartition());
     }

@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc.consume;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.GroupReply.KnownOffset;
 import akkord.protocol.metadata.MetadataImage;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,15 @@ import java.util.Map;
 record KnownPartitions(Map<String, Integer> last) {
 
     static final KnownPartitions NONE = new KnownPartitions(Map.of());
+
+    /** For a member that commits no start, so that commits do not tell which partitions there were: all that exist now. */
+    static KnownPartitions existing(Collection<String> topics, MetadataImage image) {
+        Map<String, Integer> all = new HashMap<>();
+        for (String name : topics)
+            image.topic(name)
+                    .ifPresent(topic -> all.put(name, topic.partitions().size() - 1));
+        return new KnownPartitions(all);
+    }
 
     KnownPartitions with(List<KnownOffset> committed, MetadataImage image) {
         Map<String, Integer> all = new HashMap<>(last);

@@ -189,10 +189,17 @@ final class Membership {
     }
 
     CompletionStage<GroupReply.OffsetsCommitted> commit(int inGeneration, Map<TopicPartition, Long> positions) {
+        return commit(inGeneration, positions, Map.of());
+    }
+
+    /** @param notes the metadata to store with the offsets */
+    CompletionStage<GroupReply.OffsetsCommitted> commit(
+            int inGeneration, Map<TopicPartition, Long> positions, Map<TopicPartition, String> notes) {
         List<OffsetToCommit> offsets = new ArrayList<>();
         positions.forEach((partition, offset) -> {
             TopicId topic = topicsRead.get(partition.topic());
-            if (topic != null) offsets.add(new OffsetToCommit(partition, topic, offset, NO_EPOCH, "", AS_SET));
+            String note = notes.getOrDefault(partition, "");
+            if (topic != null) offsets.add(new OffsetToCommit(partition, topic, offset, NO_EPOCH, note, AS_SET));
         });
         GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets(memberId, instanceId, inGeneration, offsets);
         return ask(replyTo -> new GroupCommand.CommitOffsets(commit, replyTo));

@@ -205,7 +205,7 @@ public final class GroupsService implements Groups {
         String name = GroupName.checked(in.getName());
         List<OffsetToCommit> offsets = new ArrayList<>();
         for (NewGroupOffset offset : in.getOffsetsList())
-            offsets.add(toCommit(offset.getTopic(), offset.getPartition(), offset.getOffset()));
+            offsets.add(toCommit(offset.getTopic(), offset.getPartition(), offset.getOffset(), offset.getMetadata()));
         return groups.<GroupReply.Described>ask(name, GroupCommand.Describe::new)
                 .thenCompose(group -> group.type() == GroupType.SHARE ? start(name, offsets) : commit(name, offsets));
     }
@@ -244,7 +244,7 @@ public final class GroupsService implements Groups {
     }
 
     /** As the coordinator takes it; a {@link RefusedException} if there is no such partition. */
-    public OffsetToCommit toCommit(String name, int partition, long offset) {
+    public OffsetToCommit toCommit(String name, int partition, long offset, String note) {
         TopicImage topic = led.topic(name);
         if (partition < 0 || partition >= topic.partitions().size())
             throw new RefusedException(
@@ -253,7 +253,7 @@ public final class GroupsService implements Groups {
                             + " partitions, so none of number " + partition);
         if (offset < 0) throw new RefusedException(ErrorCode.INVALID_REQUEST, "an offset is not below zero: " + offset);
         return new OffsetToCommit(
-                new TopicPartition(topic.name(), partition), topic.id(), offset, NO_EPOCH, "", AS_SET);
+                new TopicPartition(topic.name(), partition), topic.id(), offset, NO_EPOCH, note, AS_SET);
     }
 
     @Override

@@ -6,6 +6,8 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.consumer.ConsumerMessages.Commit;
+import akkord.protocol.door.http.consumer.ConsumerMessages.Seek;
 import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.door.http.topic.TopicCalls.Bounds;
 import akkord.protocol.grpc.v1.Consumer;
@@ -15,6 +17,7 @@ import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.collect.Maps;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,8 @@ final class ConsumerInstance {
     private final ConsumerPositions positions = new ConsumerPositions();
     /** Of the topics of chosen partitions, by name. */
     private final Map<String, String> topicIds = new HashMap<>();
+    /** Of the same topics, as far as they exist. A chosen partition that does not exist is read once it does. */
+    private final Map<String, Integer> partitionCounts = new HashMap<>();
 
     private @Nullable Subscription subscription;
     private @Nullable GroupMembership membership;
@@ -75,6 +80,7 @@ final class ConsumerInstance {
     }
 
     CompletionStage<Void> subscribe(TopicCalls topics, Subscription wanted) {
+        if (wanted.equals(Subscription.NONE)) return unsubscribe(topics);
         return turn(() -> {
             if (subscription == null && !positions.assigned().isEmpty()) throw bothWays();
             CompletionStage<?> allowed = DONE;
@@ -104,15 +110,14 @@ final class ConsumerInstance {
     }
 
     CompletionStage<Void> assign(TopicCalls topics, List<TopicPartition> partitions) {
+        if (partitions.isEmpty()) return unsubscribe(topics);
         return turn(() -> {
             if (subscription != null) throw bothWays();
-            Map<String, Integer> highest = partitions.stream()
-                    .collect(Collectors.toMap(TopicPartition::topic, TopicPartition::partition, Math::max));
-            CompletionStage<?> exist = DONE;
-            for (Map.Entry<String, Integer> topic : highest.entrySet())
-                exist = exist.thenCompose(
-                        before -> topics.describe(new TopicPartition(topic.getKey(), topic.getValue())));
-            return exist.thenCompose(all -> commitAutomatically(topics))
+            CompletionStage<?> allowed = DONE;
+            for (String name :
+                    partitions.stream().map(TopicPartition::topic).distinct().toList())
+                allowed = allowed.thenCompose(before -> HttpError.ifFound(() -> topics.describe(name)));
+            return allowed.thenCompose(all -> commitAutomatically(topics))
                     .thenRun(() -> positions.assign(partitions))
                     .thenCompose(assigned -> checkTopics(topics))
                     .thenCompose(checked -> findPositions(topics));
@@ -123,8 +128,14 @@ final class ConsumerInstance {
         return turn(() -> completedFuture(positions.assigned()));
     }
 
-    CompletionStage<Void> seek(Map<TopicPartition, Long> offsets) {
-        return turn(() -> DONE.thenRun(() -> positions.seek(offsets)));
+    CompletionStage<Void> seek(TopicCalls topics, Seek wanted) {
+        return turn(() -> {
+            positions.checkAssigned(wanted.timestampsMillis().keySet());
+            return topics.offsetsAt(wanted.timestampsMillis()).thenAccept(found -> {
+                positions.seek(wanted.offsets());
+                positions.seek(found);
+            });
+        });
     }
 
     /** @param partitions none: all that it has */
@@ -136,12 +147,19 @@ final class ConsumerInstance {
         });
     }
 
-    /** @param offsets the next to read; empty: behind all that was given */
-    CompletionStage<Void> commit(TopicCalls topics, Optional<Map<TopicPartition, Long>> offsets) {
-        return turn(() -> commitNow(topics, () -> offsets.orElseGet(positions::uncommitted)));
+    /** @param wanted empty: behind all that was given */
+    CompletionStage<Void> commit(TopicCalls topics, Optional<Commit> wanted) {
+        return turn(() -> {
+            // Such a member's start is not committed, so a position that has not moved counts too.
+            boolean withUnmoved = membership != null && !options.commitsItself();
+            return commitNow(
+                    topics,
+                    () -> wanted.orElseGet(
+                            () -> Commit.of(withUnmoved ? positions.delivered() : positions.uncommitted())));
+        });
     }
 
-    /** Answers as soon as there are records, or with none when the time is over. */
+    /** Answers as soon as there are enough records, or with those that there are when the time is over. */
     CompletionStage<Handout> poll(TopicCalls topics, long timeoutMillis, long bytesMax) {
         long deadlineMillis = SteadyTime.millis()
                 + Math.min(timeoutMillis, settings.pollTimeoutMax().toMillis());
@@ -168,12 +186,17 @@ final class ConsumerInstance {
 
     /** Each fetch is a turn of its own, so that commits and rebalances come between them. */
     private CompletionStage<Handout> untilRecords(Poll poll) {
+        boolean isLastRound = SteadyTime.millis() >= poll.deadlineMillis();
         return turn(() -> isOvertaken(poll)
                         ? completedFuture(Handout.none())
                         : prepare(poll.topics()).thenCompose(ready -> fetch(poll)))
                 .thenComposeAsync(
                         records -> {
-                            boolean isOver = isOvertaken(poll) || SteadyTime.millis() >= poll.deadlineMillis();
+                            // Records that were too few are given by a round that begins after the deadline.
+                            boolean isLate = options.pollBytesMin() > 0
+                                    ? isLastRound
+                                    : SteadyTime.millis() >= poll.deadlineMillis();
+                            boolean isOver = isOvertaken(poll) || isLate;
                             return isOver || !records.isEmpty() ? completedFuture(records) : untilRecords(poll);
                         },
                         context.system().executionContext());
@@ -191,7 +214,10 @@ final class ConsumerInstance {
         return commitAutomatically(topics)
                 .thenCompose(committed -> checkMembership())
                 .thenCompose(checked -> SteadyTime.millis() >= nextCheckMillis ? checkTopics(topics) : DONE)
-                .thenCompose(checked -> findPositions(topics));
+                .thenCompose(checked -> findPositions(topics))
+                .thenRun(() -> {
+                    if (options.reset().kind() == OffsetReset.Kind.NONE) requireNoReset(withoutPosition());
+                });
     }
 
     /** One that has ended is begun anew, with this request's credentials. The client hears of reasons that will not pass. */
@@ -234,33 +260,67 @@ final class ConsumerInstance {
         Set<String> read =
                 positions.assigned().stream().map(TopicPartition::topic).collect(Collectors.toSet());
         topicIds.keySet().retainAll(read);
+        partitionCounts.keySet().retainAll(read);
         CompletionStage<Void> all = DONE;
         for (String name : read)
             all = all.thenCompose(before -> HttpError.ifFound(() -> topics.describe(name)))
-                    .thenAccept(found -> found.ifPresent(this::rewindIfReplaced));
+                    .thenAccept(
+                            found -> found.ifPresentOrElse(this::rewindIfReplaced, () -> partitionCounts.remove(name)));
         return all;
     }
 
     private void rewindIfReplaced(TopicDescription topic) {
+        partitionCounts.put(topic.getName(), topic.getPartitionsCount());
         String before = topicIds.put(topic.getName(), topic.getId());
         if (before == null || before.equals(topic.getId())) return;
         for (TopicPartition partition : positions.assigned())
             if (partition.topic().equals(topic.getName())) positions.rewind(partition);
     }
 
-    /** Of chosen partitions; a member is told its positions by the group. */
-    private CompletionStage<Void> findPositions(TopicCalls topics) {
-        if (subscription != null || positions.withoutPosition().isEmpty()) return DONE;
-        return new GroupOffsets(topics.services(), options.group())
-                .committed()
-                .thenAccept(all ->
-                        all.forEach((partition, offset) -> positions.beginAtCommitted(partition, offset.getOffset())))
-                .thenCompose(begun -> topics.bounds(positions.withoutPosition()))
-                .thenAccept(this::reset);
+    private boolean exists(TopicPartition partition) {
+        return subscription != null || partition.partition() < partitionCounts.getOrDefault(partition.topic(), 0);
     }
 
-    private void reset(Map<TopicPartition, Bounds> logs) {
-        positions.seek(Maps.transformValues(logs, options::resetIn));
+    private List<TopicPartition> withoutPosition() {
+        return positions.withoutPosition().stream().filter(this::exists).toList();
+    }
+
+    private Map<TopicPartition, Long> readable() {
+        return Maps.filterKeys(positions.known(), this::exists);
+    }
+
+    /** A member that starts at an end of the log is told its positions by the group. */
+    private CompletionStage<Void> findPositions(TopicCalls topics) {
+        if ((subscription != null && options.reset().isAnEnd())
+                || withoutPosition().isEmpty()) return DONE;
+        CompletionStage<Void> begun = new GroupOffsets(topics.services(), options.group())
+                .committed()
+                .thenAccept(all ->
+                        all.forEach((partition, offset) -> positions.beginAtCommitted(partition, offset.getOffset())));
+        if (options.reset().kind() == OffsetReset.Kind.NONE) return begun;
+        return begun.thenCompose(done -> topics.bounds(withoutPosition())).thenCompose(logs -> reset(topics, logs));
+    }
+
+    private CompletionStage<Void> reset(TopicCalls topics, Map<TopicPartition, Bounds> logs) {
+        OffsetReset reset = options.reset();
+        return switch (reset.kind()) {
+            case EARLIEST, LATEST -> DONE.thenRun(() -> positions.seek(Maps.transformValues(logs, reset::in)));
+            case NONE -> DONE.thenRun(() -> requireNoReset(logs.keySet()));
+            case BY_DURATION -> {
+                long sinceMillis =
+                        Math.max(0, System.currentTimeMillis() - reset.back().toMillis());
+                yield topics.offsetsAt(Maps.transformValues(logs, log -> sinceMillis))
+                        .thenAccept(positions::seek);
+            }
+        };
+    }
+
+    private static void requireNoReset(Collection<TopicPartition> partitions) {
+        if (!partitions.isEmpty())
+            throw new HttpError(
+                    40903,
+                    partitions.iterator().next()
+                            + " has no committed offset or position within its log, and auto.offset.reset is none; post its /positions");
     }
 
     private CompletionStage<Handout> fetch(Poll poll) {
@@ -272,8 +332,7 @@ final class ConsumerInstance {
         FetchRequest.Builder request = FetchRequest.newBuilder()
                 .setMaxBytes(share.readable(poll.bytesMax()))
                 .setMaxWaitMs((int) waitMillis);
-        positions
-                .known()
+        readable()
                 .forEach((partition, offset) ->
                         request.addPartitions(TopicCalls.from(partition, TopicCalls.at(offset))));
         if (request.getPartitionsCount() == 0 || !share.mayRead()) return pause();
@@ -293,15 +352,16 @@ final class ConsumerInstance {
 
     /** A partition that cannot be read is told of only when the others have nothing. */
     private CompletionStage<Handout> take(Poll poll, List<PartitionRecords> answers, List<HttpError> errors) {
+        if (errors.isEmpty() && isTooLittle(poll, answers)) return pause();
         HeldRecords.Taken held = share.take(answers);
         CompletionStage<Map<TopicPartition, Bounds>> outOfRange =
                 errors.stream().anyMatch(error -> error.status() == 416)
-                        ? poll.topics().outOfRange(positions.known())
+                        ? poll.topics().outOfRange(readable())
                         : completedFuture(Map.of());
-        CompletionStage<Handout> handout = outOfRange.thenApply(logs -> {
-            reset(logs);
-            return isOvertaken(poll) ? Handout.none() : positions.take(held.partitions(), poll.bytesMax());
-        });
+        CompletionStage<Handout> handout = outOfRange
+                .thenCompose(logs -> reset(poll.topics(), logs))
+                .thenApply(reset ->
+                        isOvertaken(poll) ? Handout.none() : positions.take(held.partitions(), poll.bytesMax()));
         giveBackAfter(handout, held.bytes());
         return handout.thenCompose(taken -> {
             if (!taken.isEmpty() || errors.isEmpty()) return completedFuture(taken);
@@ -309,6 +369,17 @@ final class ConsumerInstance {
             nextCheckMillis = Long.MIN_VALUE;
             return pause();
         });
+    }
+
+    /** Whether to wait for {@code fetch.min.bytes}. Not if the fetch was cut short, since it would not grow. */
+    private boolean isTooLittle(Poll poll, List<PartitionRecords> answers) {
+        if (options.pollBytesMin() == 0 || SteadyTime.millis() >= poll.deadlineMillis()) return false;
+        if (answers.stream().anyMatch(answer -> answer.getNextOffset() < answer.getHighWatermark())) return false;
+        long bytes = answers.stream()
+                .flatMap(answer -> answer.getRecordsList().stream())
+                .mapToLong(record -> record.getKey().size() + record.getValue().size())
+                .sum();
+        return bytes < Math.min(options.pollBytesMin(), poll.bytesMax());
     }
 
     private void giveBackAfter(CompletionStage<Handout> handout, long heldBytes) {
@@ -323,7 +394,7 @@ final class ConsumerInstance {
     /** As in Kafka's consumer its failure is logged, and the next one makes up for it. */
     private CompletionStage<Void> commitAutomatically(TopicCalls topics) {
         if (!options.commitsItself() || positions.uncommitted().isEmpty()) return DONE;
-        return DONE.thenCompose(now -> commitNow(topics, positions::uncommitted))
+        return DONE.thenCompose(now -> commitNow(topics, () -> Commit.of(positions.uncommitted())))
                 .handle((committed, failure) -> Optional.ofNullable(failure).map(HttpError::of))
                 .thenAccept(error -> {
                     if (error.isPresent() && !failsToCommit)
@@ -337,12 +408,12 @@ final class ConsumerInstance {
     }
 
     /** Who is no member commits by the names of topics, so it looks first whether they are still those that it has read. */
-    private CompletionStage<Void> commitNow(TopicCalls topics, Supplier<Map<TopicPartition, Long>> wanted) {
+    private CompletionStage<Void> commitNow(TopicCalls topics, Supplier<Commit> wanted) {
         if (membership != null) return membership.commit(wanted.get());
-        return rewindReplaced(topics).thenApply(checked -> wanted.get()).thenCompose(offsets -> new GroupOffsets(
+        return rewindReplaced(topics).thenApply(checked -> wanted.get()).thenCompose(commit -> new GroupOffsets(
                         topics.services(), options.group())
-                .commit(offsets)
-                .thenRun(() -> positions.committed(offsets)));
+                .commit(commit)
+                .thenRun(() -> positions.committed(commit.offsets())));
     }
 
     private CompletionStage<Void> leave() {
@@ -350,6 +421,7 @@ final class ConsumerInstance {
         membership = null;
         positions.assign(List.of());
         topicIds.clear();
+        partitionCounts.clear();
         return left == null ? DONE : left.leave();
     }
 

@@ -7,6 +7,7 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.format.RecordFormat;
@@ -15,6 +16,9 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.GroupOffset;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Doubles;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,10 +42,43 @@ final class ConsumerMessages {
             Schema.arrayOf(PARTITION
                     .with("offset", Schema.INTEGER.meaning("of the next record to read"))
                     .optional("metadata", Schema.TEXT)));
+    static final Schema SEEK = Schema.OBJECT
+            .optional(
+                    "offsets",
+                    Schema.arrayOf(PARTITION.with("offset", Schema.INTEGER.meaning("of the next record to read"))))
+            .optional(
+                    "timestamps",
+                    Schema.arrayOf(PARTITION.with(
+                            "timestamp", Schema.ANY.meaning("such as 2026-01-31T12:00:00Z, or seconds since 1970"))));
+    static final Schema COMMITTED = Schema.arrayOf(Schema.ANY).meaning("empty, as the REST Proxy's is");
     static final Schema COMMIT = Schema.OBJECT.optional(
             "offsets",
-            Schema.arrayOf(PARTITION.with(
-                    "offset", Schema.INTEGER.meaning("of the last record that is done with; -1: none"))));
+            Schema.arrayOf(PARTITION
+                    .with("offset", Schema.INTEGER.meaning("of the last record that is done with; -1: none"))
+                    .optional("metadata", Schema.TEXT)));
+
+    /** An instance keeps the names of its topics for as long as it lives. */
+    static final int NAMES_CHARS_MAX = 64 << 10;
+
+    private static final int PARTITIONS_MAX = 10_000;
+
+    /** For a partition that is in both, the time counts. */
+    record Seek(Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> timestampsMillis) {}
+
+    /**
+     * @param offsets the next to read
+     * @param notes the metadata to store with them
+     */
+    record Commit(Map<TopicPartition, Long> offsets, Map<TopicPartition, String> notes) {
+
+        static Commit of(Map<TopicPartition, Long> offsets) {
+            return new Commit(offsets, Map.of());
+        }
+
+        String note(TopicPartition partition) {
+            return notes.getOrDefault(partition, "");
+        }
+    }
 
     private ConsumerMessages() {}
 
@@ -52,22 +89,73 @@ final class ConsumerMessages {
                 .toList();
     }
 
-    static Map<TopicPartition, Long> readPositions(JsonNode json) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (JsonNode each : Json.list(json, "offsets"))
-            offsets.put(partition(each), Json.number(each, "offset", Long.MAX_VALUE));
-        return offsets;
+    /** They need not exist, so nothing else bounds them. */
+    static List<TopicPartition> readAssignments(JsonNode json) {
+        List<TopicPartition> partitions = readPartitions(json);
+        long chars = partitions.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .mapToLong(String::length)
+                .sum();
+        if (partitions.size() > PARTITIONS_MAX || chars > NAMES_CHARS_MAX)
+            throw new HttpError(
+                    413,
+                    "a consumer can be assigned " + PARTITIONS_MAX + " partitions, of topics whose names have "
+                            + NAMES_CHARS_MAX + " characters together");
+        return partitions;
     }
 
-    /** The next offsets to read, which are one above those that the REST Proxy's clients name. Empty: the body names nothing. */
-    static Optional<Map<TopicPartition, Long>> readCommit(JsonNode json) {
-        if (json.isEmpty()) return Optional.empty();
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (JsonNode each : Json.list(json, "offsets")) {
-            boolean isNone = each.path("offset").isInt() && each.path("offset").intValue() == -1;
-            offsets.put(partition(each), isNone ? 0 : Json.number(each, "offset", Long.MAX_VALUE - 1) + 1);
+    static Seek readSeek(JsonNode json) {
+        if (!json.isEmpty() && !json.has("offsets") && !json.has("timestamps"))
+            throw new HttpError(422, "the body must have \"offsets\" or \"timestamps\"");
+        Seek seek = new Seek(new HashMap<>(), new HashMap<>());
+        for (JsonNode each : optionalList(json, "offsets"))
+            seek.offsets().put(partition(each), number(each, "offset", 0, Long.MAX_VALUE));
+        for (JsonNode each : optionalList(json, "timestamps"))
+            seek.timestampsMillis().put(partition(each), millis(each.path("timestamp")));
+        return seek;
+    }
+
+    private static List<JsonNode> optionalList(JsonNode json, String field) {
+        return json.hasNonNull(field) ? Json.list(json, field) : List.of();
+    }
+
+    /** The REST Proxy reads a number as seconds, with a fraction for the rest. */
+    private static long millis(JsonNode timestamp) {
+        HttpError wrong = Json.wrongField("timestamp", "a time such as 2026-01-31T12:00:00Z, or seconds since 1970");
+        String text = timestamp.asText().strip();
+        Double seconds = Doubles.tryParse(text);
+        try {
+            long millis = seconds != null
+                    ? Math.round(seconds * 1000)
+                    : OffsetDateTime.parse(text).toInstant().toEpochMilli();
+            if (millis < 0 || (seconds != null && !Double.isFinite(seconds))) throw wrong;
+            return millis;
+        } catch (DateTimeParseException | ArithmeticException notATime) {
+            throw wrong;
         }
-        return Optional.of(offsets);
+    }
+
+    /** The next offsets to read are one above those that the REST Proxy's clients name. Empty: the body names nothing. */
+    static Optional<Commit> readCommit(JsonNode json) {
+        if (json.isEmpty()) return Optional.empty();
+        Commit commit = new Commit(new HashMap<>(), new HashMap<>());
+        for (JsonNode each : Json.list(json, "offsets")) {
+            commit.offsets().put(partition(each), number(each, "offset", -1, Long.MAX_VALUE - 1) + 1);
+            commit.notes().put(partition(each), each.path("metadata").asText(""));
+        }
+        return Optional.of(commit);
+    }
+
+    /** A parameter or option that may be negative. */
+    static long signed(String name, String text) {
+        return RestV2.wholeNumber(text, Long.MIN_VALUE, Long.MAX_VALUE)
+                .orElseThrow(() -> new HttpError(400, name + " must be a whole number, not \"" + text + "\""));
+    }
+
+    private static long number(JsonNode json, String field, long min, long max) {
+        return RestV2.wholeNumber(json.path(field).asText(), min, max)
+                .orElseThrow(() -> Json.wrongField(field, "a whole number from " + min + " to " + max));
     }
 
     static HttpResponse partitions(List<TopicPartition> partitions) {
@@ -109,7 +197,7 @@ final class ConsumerMessages {
     }
 
     private static TopicPartition partition(JsonNode json) {
-        return new TopicPartition(Json.text(json, "topic"), (int) Json.number(json, "partition", Integer.MAX_VALUE));
+        return new TopicPartition(Json.text(json, "topic"), (int) number(json, "partition", 0, Integer.MAX_VALUE));
     }
 
     private static ObjectNode json(String topic, int partition) {

@@ -83,9 +83,15 @@ final class ConsumerPositions {
     }
 
     /** Behind what was given, and before an answer that is still on its way. */
+    Map<TopicPartition, Long> delivered() {
+        Map<TopicPartition, Long> all = new HashMap<>(next);
+        all.putAll(latest.unsent());
+        return all;
+    }
+
+    /** Those of {@link #delivered} that have moved since their last commit. */
     Map<TopicPartition, Long> uncommitted() {
-        Map<TopicPartition, Long> moved = new HashMap<>(next);
-        moved.putAll(latest.unsent());
+        Map<TopicPartition, Long> moved = delivered();
         moved.entrySet().removeAll(committed.entrySet());
         return moved;
     }

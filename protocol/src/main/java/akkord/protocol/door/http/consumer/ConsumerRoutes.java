@@ -12,12 +12,15 @@ import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.format.RestV2;
 import akkord.protocol.door.http.topic.TopicCalls;
+import akkord.protocol.grpc.v1.Cluster;
+import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import com.google.common.net.UrlEscapers;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -30,14 +33,22 @@ public final class ConsumerRoutes {
     private static final String INSTANCE = "/consumers/{group}/instances/{instance}";
     private static final Pattern TYPE_OF_A_FORMAT = Pattern.compile("application/vnd\\.kafka\\.\\w+\\.v2\\+json");
 
-    private final String url;
+    /** The REST Proxy takes the type of any format for a body without records. */
+    private static final String[] SCHEMA_TYPES = {
+        "application/vnd.kafka.avro.v2+json",
+        "application/vnd.kafka.jsonschema.v2+json",
+        "application/vnd.kafka.protobuf.v2+json"
+    };
+
+    private final BaseUrl url;
     private final ConsumerSettings settings;
     private final ConsumerInstances instances;
     private final Function<String, Predicate<String>> patterns;
 
     /** @param patterns the names that match an expression, by the rules that groups have for those */
     public ConsumerRoutes(HttpContext context, HeldRecords held, Function<String, Predicate<String>> patterns) {
-        this.url = context.url();
+        this.url = new BaseUrl(
+                context.url(), !context.config().getString("advertised-url").isEmpty(), context.host());
         this.settings = ConsumerSettings.from(context.config());
         this.instances = new ConsumerInstances(context, settings, held);
         this.patterns = patterns;
@@ -56,34 +67,35 @@ public final class ConsumerRoutes {
                 Route.delete(INSTANCE, "Ends the instance").answers(204).to(this::delete),
                 post(INSTANCE + "/subscription", "Joins the group for these topics", Subscription.SCHEMA)
                         .answers(204)
-                        .to(change(204, this::subscribe)),
+                        .to(change(this::subscribe)),
                 Route.get(INSTANCE + "/subscription", "The topics that it subscribes to")
                         .answers(ConsumerMessages.TOPICS, RestV2.TYPE)
                         .to(ask((call, instance) -> subscribed(instance))),
                 Route.delete(INSTANCE + "/subscription", "Leaves the group, or gives up chosen partitions")
                         .answers(204)
-                        .to(change(204, (call, instance) -> instance.unsubscribe(topics(call)))),
+                        .to(change((call, instance) -> instance.unsubscribe(topics(call)))),
                 post(
                                 INSTANCE + "/assignments",
                                 "Chooses partitions, without joining the group",
                                 ConsumerMessages.PARTITIONS)
                         .answers(204)
-                        .to(change(204, (call, instance) -> instance.assign(topics(call), partitions(call)))),
+                        .to(change((call, instance) ->
+                                instance.assign(topics(call), ConsumerMessages.readAssignments(call.json())))),
                 Route.get(INSTANCE + "/assignments", "The partitions that it has now")
                         .answers(ConsumerMessages.PARTITIONS, RestV2.TYPE)
                         .to(ask((call, instance) -> instance.assigned().thenApply(ConsumerMessages::partitions))),
-                post(INSTANCE + "/positions", "Reads on from these offsets", ConsumerMessages.POSITIONS)
+                post(INSTANCE + "/positions", "Reads on from these offsets or times", ConsumerMessages.SEEK)
                         .answers(204)
-                        .to(change(
-                                204, (call, instance) -> instance.seek(ConsumerMessages.readPositions(call.json())))),
+                        .to(change((call, instance) ->
+                                instance.seek(topics(call), ConsumerMessages.readSeek(call.json())))),
                 seek("beginning", TopicCalls.Bounds::start),
                 seek("end", TopicCalls.Bounds::end),
                 post(
                                 INSTANCE + "/offsets",
                                 "Commits these records, or without a body all that were given",
                                 ConsumerMessages.COMMIT)
-                        .answers(200)
-                        .to(change(200, ConsumerRoutes::commit)),
+                        .answers(ConsumerMessages.COMMITTED, RestV2.TYPE)
+                        .to(ask(ConsumerRoutes::commit)),
                 withBody(
                                 Route.get(
                                         INSTANCE + "/offsets",
@@ -92,8 +104,10 @@ public final class ConsumerRoutes {
                         .answers(ConsumerMessages.POSITIONS, RestV2.TYPE)
                         .to(ask((call, instance) -> committed(call))),
                 Route.get(INSTANCE + "/records", "The next records")
-                        .query("timeout", "how long to wait for the first, in milliseconds")
-                        .query("max_bytes", "of keys, values and headers; a single larger record is still given")
+                        .query("timeout", "how long to wait for records, in milliseconds; negative: the default")
+                        .query(
+                                "max_bytes",
+                                "of keys, values and headers; a single larger record is still given; 0 or less: the default")
                         .query("details", "true: with timestamps and headers")
                         .answers(Schema.arrayOf(RecordFormat.RECORD), RecordFormat.mediaTypes())
                         .to(ask(ConsumerRoutes::records)));
@@ -105,7 +119,7 @@ public final class ConsumerRoutes {
                         "Reads on from the " + name + " of these partitions",
                         ConsumerMessages.PARTITIONS)
                 .answers(204)
-                .to(change(204, (call, instance) -> instance.seek(topics(call), partitions(call), place)));
+                .to(change((call, instance) -> instance.seek(topics(call), partitions(call), place)));
     }
 
     private static Route.Builder post(String path, String summary, Schema body) {
@@ -113,27 +127,34 @@ public final class ConsumerRoutes {
     }
 
     private static Route.Builder withBody(Route.Builder route, Schema body) {
-        return route.accepts(
-                body, RestV2.TYPE, Json.TYPE, RecordFormat.JSON.mediaType(), RecordFormat.BINARY.mediaType());
+        return route.accepts(body, RestV2.TYPE, Json.TYPE)
+                .accepts(body, RecordFormat.mediaTypes())
+                .accepts(body, SCHEMA_TYPES);
     }
 
     private Route.Handler ask(BiFunction<HttpCall, ConsumerInstance, CompletionStage<HttpResponse>> question) {
         return call -> instances.use(key(call), instance -> question.apply(call, instance));
     }
 
-    private Route.Handler change(int status, BiFunction<HttpCall, ConsumerInstance, CompletionStage<Void>> change) {
+    private Route.Handler change(BiFunction<HttpCall, ConsumerInstance, CompletionStage<Void>> change) {
         return ask(change.andThen(
-                changed -> changed.thenApply(done -> HttpResponse.create().withStatus(status))));
+                changed -> changed.thenApply(done -> HttpResponse.create().withStatus(204))));
     }
 
     /** The group is asked first, so that nobody without a right to it takes up an instance. */
     private CompletionStage<HttpResponse> create(HttpCall call) {
         ConsumerOptions options = ConsumerOptions.parse(call.path("group"), call.json(), settings);
-        return new GroupOffsets(call.services(), options.group()).committed().thenApply(allowed -> {
-            String base = url + "/consumers/" + escaped(options.group()) + "/instances/" + escaped(options.name());
-            instances.create(call.caller().principal(), options);
-            return RestV2.ok(Json.object().put("instance_id", options.name()).put("base_uri", base));
-        });
+        return new GroupOffsets(call.services(), options.group())
+                .committed()
+                .thenCompose(
+                        allowed -> call.service(Cluster.class).describe(DescribeClusterRequest.getDefaultInstance()))
+                .thenApply(cluster -> {
+                    String base = url.of(call.request().getUri(), cluster.getNodesCount()) + "/consumers/"
+                            + escaped(options.group()) + "/instances/" + escaped(options.name());
+                    instances.create(call.caller().principal(), options);
+                    return RestV2.ok(
+                            Json.object().put("instance_id", options.name()).put("base_uri", base));
+                });
     }
 
     private CompletionStage<HttpResponse> delete(HttpCall call) {
@@ -144,15 +165,18 @@ public final class ConsumerRoutes {
     }
 
     private CompletionStage<Void> subscribe(HttpCall call, ConsumerInstance instance) {
-        return instance.subscribe(topics(call), Subscription.parse(call.json(), patterns));
+        return Subscription.parse(call.json(), patterns)
+                .map(wanted -> instance.subscribe(topics(call), wanted))
+                .orElseGet(CompletableFuture::allOf);
     }
 
     private static CompletionStage<HttpResponse> subscribed(ConsumerInstance instance) {
         return instance.subscribed().thenApply(names -> RestV2.ok(Map.of("topics", names)));
     }
 
-    private static CompletionStage<Void> commit(HttpCall call, ConsumerInstance instance) {
-        return instance.commit(topics(call), ConsumerMessages.readCommit(call.json()));
+    private static CompletionStage<HttpResponse> commit(HttpCall call, ConsumerInstance instance) {
+        return instance.commit(topics(call), ConsumerMessages.readCommit(call.json()))
+                .thenApply(done -> RestV2.ok(List.of()));
     }
 
     private static CompletionStage<HttpResponse> committed(HttpCall call) {
@@ -172,9 +196,18 @@ public final class ConsumerRoutes {
         boolean withDetails = call.query("details").orElse("").equals("true");
         return instance.poll(
                         topics(call),
-                        call.query("timeout", instance.options().pollTimeoutMillis()),
-                        call.query("max_bytes", Long.MAX_VALUE))
+                        parameter(call, "timeout", 0, instance.options().pollTimeoutMillis()),
+                        parameter(call, "max_bytes", 1, Long.MAX_VALUE))
                 .thenApply(taken -> ConsumerMessages.records(taken, format, withDetails));
+    }
+
+    /** The REST Proxy's clients ask for the default by an empty value, or one below {@code least}. */
+    private static long parameter(HttpCall call, String name, long least, long otherwise) {
+        return call.query(name)
+                .filter(text -> !text.isEmpty())
+                .map(text -> ConsumerMessages.signed(name, text))
+                .filter(number -> number >= least)
+                .orElse(otherwise);
     }
 
     private static ConsumerInstances.Key key(HttpCall call) {

@@ -39,6 +39,9 @@ final class GroupMembership {
 
     private final Set<String> topics;
     private final ConsumerPositions positions;
+    /** Otherwise the instance looks up the committed offsets and applies its own reset. */
+    private final boolean setsPositions;
+
     private final BoundedSourceQueue<ConsumeRequest> said;
     private final SharedKillSwitch leaving = KillSwitches.shared("member");
     private final CompletableFuture<HttpError> end = new CompletableFuture<>();
@@ -57,6 +60,7 @@ final class GroupMembership {
             Turns turns) {
         this.topics = topics;
         this.positions = positions;
+        this.setsPositions = options.reset().isAnEnd();
         var source = Source.<ConsumeRequest>queue(SAID_MAX)
                 .via(leaving.<ConsumeRequest>flow())
                 .preMaterialize(system);
@@ -65,7 +69,11 @@ final class GroupMembership {
                 .setJoin(JoinConsumers.newBuilder()
                         .setGroup(options.group())
                         .addAllTopics(topics)
-                        .setStart(options.fromEarliest() ? TopicCalls.EARLIEST : TopicCalls.LATEST)
+                        .setStart(
+                                options.reset().kind() == OffsetReset.Kind.EARLIEST
+                                        ? TopicCalls.EARLIEST
+                                        : TopicCalls.LATEST)
+                        .setWithoutStartCommit(!options.commitsItself() || !setsPositions)
                         .setWithoutRecords(true)));
         Source.lazySource(() -> service.consume(source.second()))
                 .runForeach(
@@ -93,7 +101,8 @@ final class GroupMembership {
         return end.isDone() ? Optional.of(end.join()) : Optional.empty();
     }
 
-    CompletionStage<Void> commit(Map<TopicPartition, Long> offsets) {
+    CompletionStage<Void> commit(ConsumerMessages.Commit wanted) {
+        Map<TopicPartition, Long> offsets = wanted.offsets();
         if (hasLostPositions)
             throw new HttpError(
                     40903,
@@ -104,7 +113,8 @@ final class GroupMembership {
         offsets.forEach((partition, offset) -> request.addPositionsBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
-                .setOffset(offset));
+                .setOffset(offset)
+                .setMetadata(wanted.note(partition)));
         CompletableFuture<String> answer = new CompletableFuture<>();
         commit = answer;
         end().ifPresent(answer::completeExceptionally);
@@ -148,7 +158,7 @@ final class GroupMembership {
         for (Position each : assignment.getPartitionsList())
             offsets.put(new TopicPartition(each.getTopic(), each.getPartition()), each.getOffset());
         positions.assign(offsets.keySet());
-        offsets.forEach(positions::beginAtCommitted);
+        if (setsPositions) offsets.forEach(positions::beginAtCommitted);
     }
 
     private void releaseIfRevoked() {

@@ -34,14 +34,15 @@ record GroupOffsets(CallerServices services, String group) {
     }
 
     /** Refused while the group has members. */
-    CompletionStage<?> commit(Map<TopicPartition, Long> offsets) {
-        if (offsets.isEmpty()) return CompletableFuture.allOf();
+    CompletionStage<?> commit(ConsumerMessages.Commit commit) {
+        if (commit.offsets().isEmpty()) return CompletableFuture.allOf();
         SetGroupOffsetsRequest.Builder request =
                 SetGroupOffsetsRequest.newBuilder().setName(group);
-        offsets.forEach((partition, offset) -> request.addOffsetsBuilder()
+        commit.offsets().forEach((partition, offset) -> request.addOffsetsBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
-                .setOffset(offset));
+                .setOffset(offset)
+                .setMetadata(commit.note(partition)));
         return services.service(Groups.class).setOffsets(request.build());
     }
 }

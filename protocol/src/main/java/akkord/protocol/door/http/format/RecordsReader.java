@@ -8,6 +8,7 @@ import akkord.protocol.grpc.v1.NewRecord;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +28,14 @@ public final class RecordsReader {
 
     private final byte[] body;
     private final int elementsMax;
+    private final JsonKeys jsonKeys;
     private final List<PostedRecord> records = new ArrayList<>();
     private int elements;
 
     /** @param elementsMax records and headers together */
-    public RecordsReader(byte[] body, int elementsMax) {
-        this.body = body;
+    public RecordsReader(byte[] body, int elementsMax, JsonKeys jsonKeys) {
+        this.body = RawJson.withoutMark(body);
+        this.jsonKeys = jsonKeys;
         this.elementsMax = elementsMax;
     }
 
@@ -51,6 +54,11 @@ public final class RecordsReader {
         });
     }
 
+    /** Of one CloudEvent in the structured mode. */
+    public List<PostedRecord> event() {
+        return List.of(PostedRecord.anywhere(CloudEvent.structuredRecord(UnsafeByteOperations.unsafeWrap(body))));
+    }
+
     /** Of an array of CloudEvents, which may be empty. */
     public List<PostedRecord> events() {
         return Json.read(body, in -> {
@@ -66,7 +74,10 @@ public final class RecordsReader {
         OptionalInt partition = OptionalInt.empty();
         while (nextField(in)) {
             switch (in.currentName()) {
-                case "key" -> record.setKey(format.ofKeys().read(in, body));
+                case "key" -> {
+                    ByteString key = format.ofKeys().read(in, body);
+                    record.setKey(format == RecordFormat.JSON ? jsonKeys.stored(key) : key);
+                }
                 case "value" -> record.setValue(format.read(in, body));
                 case "partition" -> partition = OptionalInt.of((int) number(in, Integer.MAX_VALUE));
                 case "timestamp" -> record.setTimestampMs(number(in, Long.MAX_VALUE));
@@ -118,11 +129,7 @@ public final class RecordsReader {
     }
 
     private static long number(JsonParser in, long max) throws IOException {
-        boolean isLong =
-                in.hasToken(JsonToken.VALUE_NUMBER_INT) && in.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-        if (!isLong || in.getLongValue() < 0 || in.getLongValue() > max)
-            throw wrong(in, "a whole number from 0 to " + max);
-        return in.getLongValue();
+        return RestV2.wholeNumber(in.getText(), 0, max).orElseThrow(() -> wrong(in, "a whole number from 0 to " + max));
     }
 
     static void expect(JsonParser in, JsonToken token, String expected) {

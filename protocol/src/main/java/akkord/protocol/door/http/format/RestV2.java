@@ -4,8 +4,10 @@ import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import akkord.protocol.door.http.Json;
+import com.google.common.primitives.Longs;
+import java.util.OptionalLong;
 
-/** The media type of the REST Proxy's messages that carry no records. */
+/** The media type and the numbers of the REST Proxy's messages. */
 public final class RestV2 {
 
     public static final String TYPE = "application/vnd.kafka.v2+json";
@@ -13,6 +15,13 @@ public final class RestV2 {
     private static final ContentType CONTENT_TYPE = ContentTypes.parse(TYPE);
 
     private RestV2() {}
+
+    /** As the REST Proxy takes one: also in a string, and with a fraction of zero. Empty if it is none, or out of range. */
+    public static OptionalLong wholeNumber(String text, long min, long max) {
+        Long number = Longs.tryParse(text);
+        if (number == null) number = Longs.tryParse(text.strip().replaceFirst("\\.0++$", ""));
+        return number == null || number < min || number > max ? OptionalLong.empty() : OptionalLong.of(number);
+    }
 
     public static HttpResponse ok(Object value) {
         return written(Json.bytes(value));

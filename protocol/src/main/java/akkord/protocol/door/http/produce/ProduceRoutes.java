@@ -17,7 +17,6 @@ import akkord.protocol.door.http.format.RecordsReader;
 import akkord.protocol.door.http.format.RestV2;
 import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.door.http.topic.TopicRoutes;
-import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +38,9 @@ public final class ProduceRoutes {
     public List<Route> all() {
         return List.of(
                 post("/topics/{topic}", "Writes records to a topic").to(call -> write(call, records(call))),
-                post("/topics/{topic}/partitions/{partition}", "Writes records to one partition")
+                post(
+                                "/topics/{topic}/partitions/{partition}",
+                                "Writes records to one partition, unless they name their own")
                         .to(this::toPartition));
     }
 
@@ -61,7 +62,8 @@ public final class ProduceRoutes {
         return write(
                 call,
                 records(call).stream()
-                        .map(posted -> new PostedRecord(number, posted.record()))
+                        .map(posted ->
+                                posted.partition().isPresent() ? posted : new PostedRecord(number, posted.record()))
                         .toList());
     }
 
@@ -85,9 +87,7 @@ public final class ProduceRoutes {
         String type = call.mediaType();
         if (type.equals(CloudEvent.BATCH_TYPE))
             return producers.reader(call.body()).events();
-        if (type.equals(CloudEvent.TYPE))
-            return List.of(
-                    PostedRecord.anywhere(CloudEvent.structuredRecord(UnsafeByteOperations.unsafeWrap(call.body()))));
+        if (type.equals(CloudEvent.TYPE)) return producers.reader(call.body()).event();
         if (BinaryMode.isUsedBy(call.request()))
             return List.of(PostedRecord.anywhere(
                     BinaryMode.read(call.request(), call.body()).binaryRecord()));

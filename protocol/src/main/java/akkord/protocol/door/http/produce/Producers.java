@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akkord.protocol.door.http.HttpCall;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
+import akkord.protocol.door.http.format.JsonKeys;
 import akkord.protocol.door.http.format.PostedRecord;
 import akkord.protocol.door.http.format.RecordsReader;
 import akkord.protocol.grpc.v1.Producer;
@@ -36,6 +37,7 @@ public final class Producers {
 
     private final ActorSystem<?> system;
     private final int elementsMax;
+    private final JsonKeys jsonKeys;
     private final long waitingElementsMax;
     private final AtomicLong waitingElements = new AtomicLong();
     private final int inFlightMax;
@@ -51,10 +53,11 @@ public final class Producers {
         inFlightMax = context.config().getInt("socket-in-flight-max");
         idleMax = context.config().getInt("produce.idle-producers-max");
         timeout = context.config().getDuration("produce.timeout");
+        jsonKeys = JsonKeys.of(context.config().getBoolean("produce.normalize-json-keys"));
     }
 
     public RecordsReader reader(byte[] body) {
-        return new RecordsReader(body, elementsMax);
+        return new RecordsReader(body, elementsMax, jsonKeys);
     }
 
     /** Holds nothing before its first write. */

@@ -102,6 +102,33 @@ public record TopicCalls(CallerServices services) {
                 });
     }
 
+    /** For each partition the offset of its first record at or after the time, or its end if there is none. */
+    public CompletionStage<Map<TopicPartition, Long>> offsetsAt(Map<TopicPartition, Long> timestampsMillis) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        CompletionStage<Map<TopicPartition, Long>> found = completedFuture(offsets);
+        for (Map.Entry<TopicPartition, Long> time : timestampsMillis.entrySet()) {
+            Start start = Start.newBuilder().setTimestampMs(time.getValue()).build();
+            FetchRequest.Builder request = FetchRequest.newBuilder()
+                    .setMaxBytes(1)
+                    .setUntilEnd(true)
+                    .addPartitions(from(time.getKey(), start));
+            found = found.thenCompose(before -> fetch(request)).thenApply(answers -> {
+                if (answers.isEmpty()) throw withoutLeader(time.getKey());
+                PartitionRecords answer = answers.get(0);
+                if (answer.hasError()) throw HttpError.of(answer.getError());
+                offsets.put(
+                        time.getKey(),
+                        answer.getRecordsCount() > 0 ? answer.getRecords(0).getOffset() : answer.getNextOffset());
+                return offsets;
+            });
+        }
+        return found;
+    }
+
+    private static HttpError withoutLeader(TopicPartition partition) {
+        return new HttpError(503, partition + " has no leader that answers now; try again");
+    }
+
     /** Of those whose leaders answer now. */
     public CompletionStage<Map<TopicPartition, Bounds>> bounds(Collection<TopicPartition> partitions) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
@@ -126,8 +153,7 @@ public record TopicCalls(CallerServices services) {
     public CompletionStage<Map<TopicPartition, Bounds>> allBounds(Collection<TopicPartition> partitions) {
         return bounds(partitions).thenApply(bounds -> {
             for (TopicPartition partition : partitions)
-                if (!bounds.containsKey(partition))
-                    throw new HttpError(503, partition + " has no leader that answers now; try again");
+                if (!bounds.containsKey(partition)) throw withoutLeader(partition);
             return bounds;
         });
     }

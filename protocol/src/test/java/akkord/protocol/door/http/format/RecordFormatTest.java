@@ -8,10 +8,12 @@ import akkord.protocol.door.http.Json;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
+import java.nio.charset.Charset;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordFormatTest {
@@ -32,8 +34,10 @@ class RecordFormatTest {
         for (String space : List.of("", " \r\n\t")) {
             String padded = space + value + space;
             byte[] body = ("{\"records\":[{\"key\":" + padded + ",\"value\":" + padded + "}]}").getBytes(UTF_8);
-            NewRecord record =
-                    new RecordsReader(body, 1).records(RecordFormat.JSON).get(0).record();
+            NewRecord record = new RecordsReader(body, 1, JsonKeys.AS_WRITTEN)
+                    .records(RecordFormat.JSON)
+                    .get(0)
+                    .record();
 
             assertThat(List.of(record.getKey(), record.getValue())).containsOnly(ByteString.copyFromUtf8(value));
             assertThat(given(RecordFormat.JSON, padded.getBytes(UTF_8)))
@@ -75,6 +79,38 @@ class RecordFormatTest {
         assertThat(given(RecordFormat.CLOUDEVENTS, new byte[] {-1}))
                 .contains(
                         "\"id\":\"7\",\"source\":\"/topics/t/partitions/0\",\"type\":\"akkord.record\",\"data_base64\":\"/w==\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "M\\u00fcller"      | "Müller"
+            "a\\/b"             | "a/b"
+            "😀"                | "\\uD83D\\uDE00"
+            1.50                | 1.5
+            1e2                 | 100.0
+            {"a":1,"b":2,"a":3} | {"a":3,"b":2}
+            """, quoteCharacter = '`')
+    void keysGetTheRestProxysSpellingOnlyOnRequest(String written, String normalized) {
+        byte[] body = ("{\"records\":[{\"key\":" + written + ",\"value\":" + written + "}]}").getBytes(UTF_8);
+
+        assertThat(first(body, JsonKeys.AS_WRITTEN).getKey().toStringUtf8()).isEqualTo(written);
+        assertThat(first(body, JsonKeys.REST_PROXY).getKey().toStringUtf8()).isEqualTo(normalized);
+        assertThat(first(body, JsonKeys.REST_PROXY).getValue().toStringUtf8()).isEqualTo(written);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aBodyMayBeginWithAByteOrderMark(String charset) {
+        byte[] body = "\uFEFF{\"records\":[{\"value\":\"é\"}]}".getBytes(Charset.forName(charset));
+
+        assertThat(first(body, JsonKeys.AS_WRITTEN).getValue().toStringUtf8()).isEqualTo("\"é\"");
+    }
+
+    private static NewRecord first(byte[] body, JsonKeys keys) {
+        return new RecordsReader(body, 1, keys)
+                .records(RecordFormat.JSON)
+                .get(0)
+                .record();
     }
 
     private static String given(RecordFormat format, byte[] value) {
