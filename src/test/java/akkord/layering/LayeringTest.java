@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaPackage;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.regex.Pattern;
@@ -207,20 +208,25 @@ class LayeringTest {
 
     @Test
     void theClientKnowsOnlyWhatItsJarHas() {
+        String pem = "akkord.protocol.security.pem";
+        String textFile = "akkord.protocol.config.TextFile";
         classes()
                 .that()
-                .resideInAnyPackage("akkord.client", "akkord.sharding.client")
+                .resideInAnyPackage("akkord.client", "akkord.sharding.client", pem)
+                .or()
+                .haveFullyQualifiedName(textFile)
                 .should()
-                .onlyDependOnClassesThat()
-                .resideInAnyPackage(
-                        "akkord.client",
-                        "akkord.sharding.client",
-                        GENERATED,
-                        "io.grpc..",
-                        "com.google.protobuf..",
-                        "org.jspecify..",
-                        "java..",
-                        "javax..")
+                .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                                "akkord.client",
+                                "akkord.sharding.client",
+                                pem,
+                                GENERATED,
+                                "io.grpc..",
+                                "com.google.protobuf..",
+                                "org.jspecify..",
+                                "java..",
+                                "javax..")
+                        .or(HasName.Predicates.name(textFile)))
                 .check(OURS);
     }
 

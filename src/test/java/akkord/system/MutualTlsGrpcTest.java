@@ -1,6 +1,7 @@
 package akkord.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,15 +13,18 @@ import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import akkord.system.security.Authority;
+import akkord.system.security.KeyKind;
 import akkord.system.security.SecuredSettings;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes whose gRPC ports know clients by their certificates, and that do not check each other's host names. */
+/** Two nodes with P-521 keys, whose gRPC ports know clients by their certificates, and that do not check each other's host names. */
 @Tag("faults")
 class MutualTlsGrpcTest {
     @TempDir
@@ -30,6 +34,7 @@ class MutualTlsGrpcTest {
     void aCertificateIsAUserAlsoForWhatAnotherNodeLeads() throws Exception {
         SecuredSettings secured = new SecuredSettings(folder);
         Authority authority = secured.authority();
+        Files.copy(authority.issue("P_521", KeyKind.P_521).store(), secured.keyStore(), REPLACE_EXISTING);
         String file = secured.option(
                 "listener.security.protocol.map=MAIN:SASL_SSL,GRPC:SSL",
                 "listener.name.grpc.ssl.client.auth=required",
@@ -37,6 +42,8 @@ class MutualTlsGrpcTest {
                 "ssl.principal.mapping.rules=RULE:^CN=(.*),O=Tests$/$1/",
                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users=User:writer",
+                "default.replication.factor=2",
+                "min.insync.replicas=2",
                 "num.partitions=2");
         try (RunningCluster cluster = RunningCluster.start(folder, 2, file)) {
             RunningNode node = cluster.node(2);
@@ -78,6 +85,16 @@ class MutualTlsGrpcTest {
                         .isInstanceOf(ServerRefusedException.class)
                         .hasMessageContaining("TLS");
             RunningCluster.await("three refusals", () -> node.timesLogged("to the gRPC port: TLS failed") >= 3, node);
+
+            for (KeyKind kind : EnumSet.complementOf(EnumSet.of(KeyKind.DSA))) {
+                Files.copy(authority.issue("new-" + kind, kind).store(), secured.keyStore(), REPLACE_EXISTING);
+                RunningCluster.await(
+                        "a node's key of " + kind, () -> node.timesLogged("CN=new-" + kind + ",") > 0, node);
+                Path ofKind = authority.issue("writer", kind).store();
+                assertThat(describe(node, tls.withCertificate(ofKind, ofKind)).hasTopic())
+                        .as("%s", kind)
+                        .isTrue();
+            }
         }
     }
 

@@ -74,6 +74,12 @@ public final class Authority {
         return issue(name, "rsa:2048", "-days 2");
     }
 
+    public Issued issue(String name, KeyKind kind) throws IOException {
+        if (kind == KeyKind.DSA && !Files.exists(folder.resolve("dsa.parameters")))
+            openssl("dsaparam -out dsa.parameters 2048");
+        return issue(name, kind.newKeyOption, "-days 2");
+    }
+
     public Issued issueExpired(String name) throws IOException {
         return issue(name, EC, "-enddate 20200102000000Z");
     }

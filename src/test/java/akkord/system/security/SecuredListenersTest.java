@@ -7,7 +7,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.security.sasl.NodeExchange;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ClientSecurity;
+import akkord.sharding.client.Methods;
+import akkord.sharding.client.ServerAddress;
 import akkord.system.Eventually;
 import akkord.system.RunningNode;
 import java.io.IOException;
@@ -31,14 +36,18 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.DelegationTokenDisabledException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -50,6 +59,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node with a listener of every kind, and who comes in there. */
@@ -93,6 +103,7 @@ class SecuredListenersTest {
                         "listener.name.brief.connections.max.reauth.ms=" + SESSION_MILLIS,
                         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         "super.users=User:admin;User:alice;User:client-good",
+                        "akkord.rack=zone-a",
                         "akkord.log-level=debug"));
         halfHandshake = WireClient.plain(node.kafkaServer()).send(new byte[] {0x16, 3, 1, 2, 0, 1});
         admin = Admin.create(secured.admin(node.kafkaServer()));
@@ -149,6 +160,75 @@ class SecuredListenersTest {
                     "invalid user name or password");
         awaitLogged(mechanism + " has failed: the password of user \"alice\" is wrong");
         awaitLogged(mechanism + " has failed: there is no user \"nobody\"");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"P_521", "ED25519", "ED448", "RSA_PSS"})
+    void aClientMayHaveAKeyThatBoringSslDoesNotVerify(KeyKind kind) throws Exception {
+        secured.authority().issue("client-" + kind, kind);
+        Map<String, Object> client = secured.tls(at.get("MUTUAL"));
+        client.put("ssl.keystore.type", "PKCS12");
+        client.put(
+                "ssl.keystore.location",
+                secured.authority().pkcs12("client-" + kind).toString());
+        client.put("ssl.keystore.password", Authority.STORE_PASSWORD);
+        assertThat(nodes(client)).hasSize(1);
+    }
+
+    @Test
+    void plainHttpAtAPortWithTlsIsToldToUseHttps() throws Exception {
+        byte[] post = ("POST /topics/t HTTP/1.1\r\nHost: localhost\r\nContent-Length: 20000\r\n\r\n"
+                        + " ".repeat(20_000))
+                .getBytes(UTF_8);
+        for (String port : List.of(node.server(), at.get("MAIN")))
+            try (WireClient browser = WireClient.plain(port)) {
+                assertThat(new String(browser.send(post).rest(), UTF_8))
+                        .startsWith("HTTP/1.1 400")
+                        .endsWith("use https:// instead of http://\n");
+            }
+    }
+
+    @Test
+    void delegationTokensAreDisabled() {
+        byte[] hmac = {1};
+        for (KafkaFuture<?> answer : List.of(
+                admin.createDelegationToken().delegationToken(),
+                admin.renewDelegationToken(hmac).expiryTimestamp(),
+                admin.expireDelegationToken(hmac).expiryTimestamp(),
+                admin.describeDelegationToken().delegationTokens()))
+            assertThatThrownBy(answer::get).hasCauseInstanceOf(DelegationTokenDisabledException.class);
+    }
+
+    @Test
+    void aTokenThatHasExpiredWithinTheClockSkewIsServedNothing() throws Exception {
+        String token = secured.issuer().token("alice", claims -> claims.setExpirationTimeMinutesInTheFuture(-0.02f));
+        try (WireClient late = new WireClient(secured.authority().connect(at.get("MAIN"), Map.of()))) {
+            late.send(
+                            new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"),
+                            new SaslAuthenticateRequestData()
+                                    .setAuthBytes(("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8)),
+                            new MetadataRequestData())
+                    .receive(new SaslHandshakeResponseData());
+            assertThat(late.receive(new SaslAuthenticateResponseData()).sessionLifetimeMs())
+                    .isLessThanOrEqualTo(1);
+            assertThat(late.rest()).isEmpty();
+        }
+        ClientSecurity security = ClientSecurity.NONE
+                .withAuthorities(secured.authority().certificate())
+                .withToken(() -> token);
+        try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE, security)) {
+            assertThatThrownBy(() -> client.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance()))
+                    .hasMessageContaining("the token has expired");
+        }
+    }
+
+    @Test
+    void settingsThatWereGivenByAkkordsNamesAreShownUnderKafkas() throws Exception {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, "1");
+        var settings = admin.describeConfigs(List.of(resource)).all().get().get(resource);
+
+        assertThat(settings.get("broker.rack").value()).isEqualTo("zone-a");
+        assertThat(settings.get("listeners").value()).startsWith("MAIN://" + node.kafkaServer() + ",");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package akkord.sharding.cli;
 
+import akkord.protocol.config.TextFile;
 import akkord.sharding.client.ClientSecurity;
 import java.io.Console;
 import java.io.IOException;
@@ -39,7 +40,8 @@ final class SecurityOptions {
             names = "--tls-key",
             paramLabel = "FILE",
             defaultValue = "${env:AKKORD_TLS_KEY}",
-            description = "Its key, if that is in another file (default: $AKKORD_TLS_KEY).")
+            description =
+                    "Its key, if that is in another file (default: $AKKORD_TLS_KEY). $AKKORD_TLS_PASSWORD opens an encrypted one.")
     private @Nullable Path key;
 
     @Option(
@@ -90,7 +92,7 @@ final class SecurityOptions {
         if (certificate == null) return security;
         return isStore(certificate)
                 ? security.withKeyStore(certificate, password)
-                : security.withCertificate(certificate, key == null ? certificate : key);
+                : security.withCertificate(certificate, key == null ? certificate : key, password);
     }
 
     private static boolean isStore(Path file) {
@@ -124,7 +126,7 @@ final class SecurityOptions {
 
     private static String firstLine(Path file) {
         try {
-            return Files.readString(file)
+            return TextFile.read(file)
                     .lines()
                     .findFirst()
                     .orElseThrow(() -> new CommandFailedException("The file " + file + " is empty."));

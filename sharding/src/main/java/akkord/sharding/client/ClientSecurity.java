@@ -8,11 +8,9 @@ import io.grpc.CompositeChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +18,6 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * How a client encrypts its connections and says who it is. Immutable; files are read whenever a client is made.
@@ -38,7 +34,7 @@ public final class ClientSecurity {
     private final Map<String, Supplier<String>> headers;
 
     private interface TlsStep {
-        void apply(TlsChannelCredentials.Builder tls) throws IOException, GeneralSecurityException;
+        void apply(ClientTls tls) throws IOException, GeneralSecurityException;
     }
 
     private ClientSecurity(List<TlsStep> tls, Map<String, Supplier<String>> headers) {
@@ -48,35 +44,32 @@ public final class ClientSecurity {
 
     /** TLS, trusting the authorities that Java trusts. The node's certificate must have the host's name or address. */
     public ClientSecurity withTls() {
-        return with(builder -> {});
+        return with(keys -> {});
     }
 
     /** TLS, trusting only the certificates in a PEM file. */
     public ClientSecurity withAuthorities(Path pem) {
-        return with(builder -> builder.trustManager(pem.toFile()));
+        return with(keys -> keys.trustPem(pem));
     }
 
     /** TLS, trusting only the certificates in a PKCS12 or JKS file. */
     public ClientSecurity withTrustStore(Path store, String password) {
-        return with(builder -> {
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(KeyStore.getInstance(store.toFile(), password.toCharArray()));
-            builder.trustManager(trust.getTrustManagers());
-        });
+        return with(keys -> keys.trustStore(store, password));
     }
 
-    /** Mutual TLS, by PEM files, which may be the same one; the key is PKCS#8 ("BEGIN PRIVATE KEY"). */
+    /** Mutual TLS, by PEM files, which may be the same one; the key is PKCS#8, PKCS#1 or SEC 1. */
     public ClientSecurity withCertificate(Path chain, Path key) {
-        return with(builder -> builder.keyManager(chain.toFile(), key.toFile()));
+        return withCertificate(chain, key, "");
+    }
+
+    /** The same with a key that may be encrypted. */
+    public ClientSecurity withCertificate(Path chain, Path key, String password) {
+        return with(keys -> keys.identifyByPem(chain, key, password));
     }
 
     /** Mutual TLS, by a PKCS12 or JKS file. */
     public ClientSecurity withKeyStore(Path store, String password) {
-        return with(builder -> {
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(KeyStore.getInstance(store.toFile(), password.toCharArray()), password.toCharArray());
-            builder.keyManager(keys.getKeyManagers());
-        });
+        return with(keys -> keys.identifyByStore(store, password));
     }
 
     /** Basic credentials with every call; without TLS they can be read on the way. */
@@ -111,13 +104,13 @@ public final class ClientSecurity {
     }
 
     private ChannelCredentials encrypted() {
-        TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
+        ClientTls keys = new ClientTls();
         try {
-            for (TlsStep step : tls) step.apply(builder);
+            for (TlsStep step : tls) step.apply(keys);
+            return keys.credentials();
         } catch (IOException | GeneralSecurityException unfit) {
             throw new IllegalArgumentException(unfit.getMessage(), unfit);
         }
-        return builder.build();
     }
 
     private ClientSecurity with(TlsStep step) {

@@ -7,6 +7,7 @@ import akkord.protocol.security.authentication.AuthenticationBounds;
 import akkord.protocol.security.authentication.Authenticator;
 import akkord.protocol.security.authentication.ClusterSecret;
 import akkord.protocol.security.tls.TlsContexts;
+import akkord.protocol.security.tls.TlsEngine;
 import akkord.protocol.security.tls.TlsSettings;
 import java.util.Optional;
 
@@ -15,14 +16,13 @@ import java.util.Optional;
  *
  * @param name in capitals
  * @param tls present where the protocol is encrypted
- * @param nativeTls whether an engine other than the JDK's may serve
  * @param secret present where nodes have to show that they are nodes
  */
 public record ListenerSecurity(
         String name,
         SecurityProtocol protocol,
         Optional<TlsContexts> tls,
-        boolean nativeTls,
+        TlsEngine engine,
         Authenticator authenticator,
         Optional<ClusterSecret> secret,
         ListenerConfig settings,
@@ -33,7 +33,7 @@ public record ListenerSecurity(
             "PLAINTEXT",
             SecurityProtocol.PLAINTEXT,
             Optional.empty(),
-            false,
+            TlsEngine.JDK,
             Authenticator.NONE,
             Optional.empty(),
             ListenerConfig.of(BrokerSettings.DEFAULTS),

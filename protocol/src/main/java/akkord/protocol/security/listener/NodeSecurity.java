@@ -6,6 +6,7 @@ import akkord.protocol.config.ListenerConfig;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.authentication.AuthenticationBounds;
 import akkord.protocol.security.authentication.ClusterSecret;
+import akkord.protocol.security.tls.TlsEngine;
 import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Optional;
@@ -30,11 +31,8 @@ public record NodeSecurity(List<ListenerSecurity> kafka, ListenerSecurity grpc) 
      */
     public static NodeSecurity of(
             BrokerSettings broker, Config config, Optional<ClusterSecret> secret, Supplier<SecurityImage> users) {
-        String engine = config.getString("akkord.tls.engine");
-        if (!List.of("auto", "jdk").contains(engine))
-            throw new IllegalArgumentException("akkord.tls.engine is \"" + engine + "\"; it may be auto or jdk");
-        SecurityReader reader =
-                new SecurityReader(AuthenticationBounds.of(config), engine.equals("auto"), secret, users);
+        TlsEngine engine = TlsEngine.named(config.getString("akkord.tls.engine"));
+        SecurityReader reader = new SecurityReader(AuthenticationBounds.of(config), engine, secret, users);
         DeclaredListeners declared = new DeclaredListeners(broker::text);
         String grpc = DeclaredListeners.GRPC;
         return new NodeSecurity(

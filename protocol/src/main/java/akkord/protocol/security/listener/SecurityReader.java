@@ -12,8 +12,10 @@ import akkord.protocol.security.authentication.JaasUsers;
 import akkord.protocol.security.authentication.Mechanism;
 import akkord.protocol.security.authentication.Passwords;
 import akkord.protocol.security.tls.TlsContexts;
+import akkord.protocol.security.tls.TlsEngine;
 import akkord.protocol.security.tls.TlsSettings;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.DSAKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** Turns the settings of a listener into its keys and checks. Of what a listener does not use, nothing is loaded. */
 record SecurityReader(
-        AuthenticationBounds bounds, boolean nativeTls, Optional<ClusterSecret> secret, Supplier<SecurityImage> users) {
+        AuthenticationBounds bounds, TlsEngine engine, Optional<ClusterSecret> secret, Supplier<SecurityImage> users) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SecurityReader.class);
 
@@ -42,7 +44,7 @@ record SecurityReader(
                     passwords(mechanisms, settings),
                     mechanisms.contains(Mechanism.OAUTHBEARER) ? tokens(settings) : null,
                     tls.isPresent() ? new CertificateNames(settings.required("ssl.principal.mapping.rules")) : null);
-            return new ListenerSecurity(name, protocol, tls, nativeTls, authenticator, secret, settings, bounds);
+            return new ListenerSecurity(name, protocol, tls, engine, authenticator, secret, settings, bounds);
         } catch (IllegalArgumentException unusable) {
             throw new IllegalArgumentException("listener " + name + ": " + unusable.getMessage(), unusable);
         }
@@ -62,6 +64,10 @@ record SecurityReader(
                         "listener {}: {} is not valid now, and clients will refuse it",
                         name,
                         TlsContexts.describe(certificate));
+        boolean hasOnlyDsa = tls.current().certificates().stream()
+                .allMatch(certificate -> certificate.getPublicKey() instanceof DSAKey);
+        if (hasOnlyDsa && tls.settings().protocols().contains("TLSv1.3"))
+            LOG.warn("listener {}: TLS 1.3 has no DSA, so most clients need ssl.enabled.protocols=TLSv1.2 here", name);
         return tls;
     }
 

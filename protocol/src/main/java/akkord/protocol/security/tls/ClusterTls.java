@@ -2,6 +2,7 @@ package akkord.protocol.security.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.security.pem.Der;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

@@ -2,6 +2,9 @@ package akkord.protocol.security.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import akkord.protocol.config.TextFile;
+import akkord.protocol.security.pem.KeyPasswordException;
+import akkord.protocol.security.pem.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +17,7 @@ import java.security.cert.CertificateException;
 import java.util.Objects;
 
 /**
- * What the key store and the trust store held at one moment, a character for each byte; empty where there is none. Their format is told
+ * What the key store and the trust store held at one moment, as PEM or with a character for each byte; empty where there is none. Their format is told
  * by the contents.
  */
 record StoreContents(String keys, String trust) {
@@ -45,7 +48,9 @@ record StoreContents(String keys, String trust) {
 
     private static String file(String location, Path file) {
         try {
-            String contents = Files.readString(file, ISO_8859_1);
+            byte[] bytes = Files.readAllBytes(file);
+            String text = TextFile.decode(bytes);
+            String contents = Pem.isPem(text) ? text : new String(bytes, ISO_8859_1);
             // An empty trust store must not be taken for none, which means the JDK's authorities.
             if (contents.isEmpty()) throw new IllegalArgumentException(location + ": " + file + " is empty");
             return contents;
@@ -69,6 +74,7 @@ record StoreContents(String keys, String trust) {
         } catch (GeneralSecurityException | IOException | IllegalArgumentException unusable) {
             String store = (at.equals(KEY_STORE) ? "key store " : "trust store ") + settings.text(at);
             String why = Objects.requireNonNullElse(unusable.getMessage(), "it is no whole PEM, PKCS12 or JKS");
+            if (unusable instanceof KeyPasswordException) why = "ssl.key.password does not open the private key";
             throw new IllegalArgumentException("cannot use the " + store.strip() + ": " + why, unusable);
         }
     }

@@ -1,15 +1,13 @@
 package akkord.protocol.security.tls;
 
+import akkord.protocol.security.pem.KeyPairs;
 import java.security.GeneralSecurityException;
-import java.security.KeyException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -24,15 +22,12 @@ import javax.net.ssl.X509TrustManager;
 public record TlsMaterial(
         KeyManagerFactory keys, TrustManagerFactory trust, SSLContext context, List<X509Certificate> certificates) {
 
-    private static final Map<String, String> SIGNATURES =
-            Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
-
     static TlsMaterial of(KeyStore keyStore, char[] keyPassword, KeyStore trustStore) throws GeneralSecurityException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (String alias : Collections.list(keyStore.aliases()))
             if (keyStore.getKey(alias, keyPassword) instanceof PrivateKey key
                     && keyStore.getCertificate(alias) instanceof X509Certificate certificate) {
-                checkPair(key, certificate);
+                KeyPairs.check(key, certificate);
                 certificates.add(certificate);
             }
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -52,20 +47,5 @@ public record TlsMaterial(
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
         return trust;
-    }
-
-    /** Half-way through a renewal the key is new and the certificate is not. */
-    private static void checkPair(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
-        String algorithm = SIGNATURES.get(key.getAlgorithm());
-        if (algorithm == null) return;
-        Signature signature = Signature.getInstance(algorithm);
-        signature.initSign(key);
-        signature.update(certificate.getEncoded());
-        byte[] signed = signature.sign();
-        signature.initVerify(certificate.getPublicKey());
-        signature.update(certificate.getEncoded());
-        if (!signature.verify(signed))
-            throw new KeyException(
-                    "the private key is not that of the certificate " + certificate.getSubjectX500Principal());
     }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.door.grpc.access;
 
+import akkord.protocol.security.pem.Http2Suites;
 import akkord.protocol.security.tls.TlsContexts;
 import akkord.protocol.security.tls.TlsMaterial;
 import akkord.protocol.security.tls.TlsSettings;
@@ -8,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -31,7 +33,8 @@ final class RenewedClientTls extends SslContext {
                 .keyManager(material.keys())
                 .trustManager(material.trust())
                 .protocols(settings.protocols());
-        if (!settings.cipherSuites().isEmpty()) builder.ciphers(settings.cipherSuites());
+        if (settings.cipherSuites().isEmpty()) builder.ciphers(Http2Suites.ALL, SupportedCipherSuiteFilter.INSTANCE);
+        else builder.ciphers(settings.cipherSuites());
         try {
             if (Objects.requireNonNullElse(settings.hostNameCheck(), "").isEmpty())
                 builder.trustManager(new AnyHostTrust(material));

@@ -188,7 +188,8 @@ public final class HttpPort {
                         late -> connection.close("it did not finish its handshake or send a request in time"));
         return BidiFlow.fromFlows(Flow.<SslTlsOutbound>create(), decrypted)
                 .atop(TLS.create(() -> engine, IgnoreComplete$.MODULE$)
-                        .withAttributes(ActorAttributes.dispatcher(TLS_DISPATCHER)));
+                        .withAttributes(ActorAttributes.dispatcher(TLS_DISPATCHER)))
+                .atop(BidiFlow.fromGraph(new HttpsHint()));
     }
 
     private Predicate<ByteString> frames(PortConnection connection) {

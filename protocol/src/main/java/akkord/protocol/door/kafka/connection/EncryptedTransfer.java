@@ -1,6 +1,7 @@
 package akkord.protocol.door.kafka.connection;
 
 import akkord.protocol.door.kafka.login.ChannelTls;
+import akkord.protocol.door.kafka.login.HttpsHint;
 import akkord.protocol.door.kafka.login.Login;
 import akkord.protocol.security.authentication.AuthenticationException;
 import io.netty.buffer.ByteBuf;
@@ -52,7 +53,7 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
     /** Adds TLS and this to the pipeline; {@code login} hears of the handshake before anything is read. */
     static void addTo(Channel channel, ChannelTls keys, Login login, UnsentAnswers unsentOfAll) {
         SslHandler tls = keys.server(channel.alloc());
-        channel.pipeline().addLast(tls, new EncryptedTransfer(channel, tls, unsentOfAll));
+        channel.pipeline().addLast(new HttpsHint(), tls, new EncryptedTransfer(channel, tls, unsentOfAll));
         tls.handshakeFuture().addListener(done -> {
             try {
                 if (done.isSuccess()) login.tlsEstablished(tls.engine().getSession());
