@@ -194,12 +194,18 @@ final class Membership {
     }
 
     CompletionStage<GroupReply.OffsetsCommitted> commit(int inGeneration, Map<TopicPartition, Long> positions) {
+        return commit(inGeneration, positions, Map.of());
+    }
+
+    /** @param notes the metadata to store with the offsets */
+    CompletionStage<GroupReply.OffsetsCommitted> commit(
+            int inGeneration, Map<TopicPartition, Long> positions, Map<TopicPartition, String> notes) {
         List<OffsetToCommit> offsets = new ArrayList<>();
         positions.forEach((partition, offset) -> {
             TopicId topic = topicsRead.get(partition.topic());
             // a deleted topic has no offsets, and its name may belong to a new topic by now
             if (topic != null && metadata.image().topicNames().containsKey(topic))
-                offsets.add(new OffsetToCommit(partition, topic, offset, NO_EPOCH, "", AS_SET));
+                offsets.add(new OffsetToCommit(partition, topic, offset, NO_EPOCH, notes.getOrDefault(partition, ""), AS_SET));
         });
         GroupRequest.CommitOffsets commit =
                 new GroupRequest.CommitOffsets(memberId, instanceId, inGeneration, offsets).numbered(commits.next());
