@@ -24,6 +24,7 @@ class LayeringTest {
     private static final String GENERATED = "akkord.protocol.grpc..";
 
     private static final String[] PURE_CORES = {
+        "akkord.protocol.memory.core..",
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
         "akkord.actors.share.core..",

@@ -43,7 +43,7 @@ final class HttpRoutes {
 
     private static List<Route> all(HttpContext context) {
         Producers producers = new Producers(context);
-        HeldRecords held = HeldRecords.from(context.config());
+        HeldRecords held = HeldRecords.from(context);
         List<Route> routes = new ArrayList<>(TopicRoutes.all());
         routes.addAll(new ProduceRoutes(producers).all());
         routes.addAll(new FollowRoutes(context, held, producers).all());

@@ -11,6 +11,7 @@ import akkord.protocol.door.kafka.KafkaDoorSettings;
 import akkord.protocol.door.kafka.handler.JournalQuorum;
 import akkord.protocol.door.kafka.handler.NodeLoggers;
 import akkord.protocol.group.GroupAccess;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
@@ -54,6 +55,7 @@ final class KafkaPort {
             BrokerSettings settings,
             LogFolders logFolders,
             QuotaLedger quotas,
+            MemoryBudget memory,
             Supplier<JournalQuorum> journal)
             implements KafkaDoorContext {
 

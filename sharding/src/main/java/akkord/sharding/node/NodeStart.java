@@ -22,6 +22,8 @@ import akkord.protocol.door.grpc.OpenDoor;
 import akkord.protocol.door.grpc.access.DoorSecurity;
 import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.memory.MemoryMetrics;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -239,6 +241,7 @@ final class NodeStart {
                                 broker,
                                 logs.join(),
                                 quotas,
+                                NodeMemory.of(actors),
                                 control.quorum()::latest)),
                 BESIDE);
         steps.awaitJoined(joined);
@@ -272,7 +275,8 @@ final class NodeStart {
                 steps.await("making the Kafka port", kafka));
         Reporter ofJournal =
                 new JournalMetrics(control.quorum()::latest, data.path().resolve(StartPlan.JOURNAL_FOLDER));
-        List<Reporter> reporters = List.of(kafkaDoor.newMetrics(), events.metrics(), ofJournal);
+        List<Reporter> reporters =
+                List.of(kafkaDoor.newMetrics(), events.metrics(), ofJournal, new MemoryMetrics(NodeMemory.of(actors)));
         NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", grpc.join().monitor().start(actors, reporters));
         return new Node(settings, addresses, data, actors);
     }

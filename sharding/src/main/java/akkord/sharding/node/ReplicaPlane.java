@@ -10,6 +10,7 @@ import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;
 import akkord.protocol.door.kafka.replica.KafkaReplicaFetchers;
 import akkord.protocol.door.kafka.replica.ReplicaFetchSettings;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -35,7 +36,8 @@ final class ReplicaPlane implements ControllerAccess {
             BrokerSettings broker,
             MetadataCache cache,
             ListenerSecurity interBroker) {
-        fetchers = new KafkaReplicaFetchers(ReplicaFetchSettings.of(effective, broker), nodeId, cache, interBroker);
+        fetchers = new KafkaReplicaFetchers(
+                ReplicaFetchSettings.of(effective, broker), nodeId, cache, interBroker, NodeMemory.of(system));
         NodeStop.at(system, Step.DRAIN_DOORS, "replica fetchers", fetchers::close);
         BatchedChannel channel = new BatchedChannel(
                 nodeId,

@@ -21,7 +21,7 @@ final class FrameGuard implements FrameGuardStage.Guard {
     private final int messageBytesMax;
     private final boolean isGzip;
     private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
-    private final ByteArrayOutputStream compressed = new ByteArrayOutputStream(0);
+    private ByteArrayOutputStream compressed = new ByteArrayOutputStream(0);
     private boolean isCompressed;
     private int messageBytesLeft;
 
@@ -91,7 +91,7 @@ final class FrameGuard implements FrameGuardStage.Guard {
         compressed.writeBytes(bytes.toArray());
         if (messageBytesLeft > 0) return;
         out.append(frame(decompressed()));
-        compressed.reset();
+        compressed = new ByteArrayOutputStream(0);
     }
 
     private byte[] decompressed() {

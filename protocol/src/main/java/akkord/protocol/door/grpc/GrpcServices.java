@@ -75,6 +75,7 @@ import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.share.DeadLetters;
 import java.util.ArrayList;
@@ -157,7 +158,7 @@ final class GrpcServices {
         rows.add(new ServiceRow<>(
                 Peers.description,
                 Peers.class,
-                new PeersService(produce, settings.produce()),
+                new PeersService(produce, settings.produce(), NodeMemory.of(system)),
                 PeersHandlerFactory::create));
         return new Services(
                 List.copyOf(rows),

@@ -1,5 +1,6 @@
 package akkord.protocol.door.grpc;
 
+import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.grpc.javadsl.GrpcExceptionHandler;
 import akka.grpc.javadsl.GrpcMarshalling;
@@ -8,6 +9,8 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.japi.function.Function;
+import akka.stream.FlowShape;
+import akka.stream.Graph;
 import akka.util.ByteString;
 import akkord.protocol.door.grpc.access.CallerServices;
 import akkord.protocol.door.grpc.access.DoorSecurity;
@@ -15,9 +18,12 @@ import akkord.protocol.door.grpc.access.GuardContext;
 import akkord.protocol.door.grpc.access.GuardedServices;
 import akkord.protocol.door.grpc.access.Logins;
 import akkord.protocol.door.grpc.access.PortAccess;
+import akkord.protocol.door.grpc.port.Exchange;
 import akkord.protocol.door.grpc.rights.MethodRights;
 import akkord.protocol.door.grpc.rights.MethodRow;
 import akkord.protocol.door.grpc.service.GrpcStatuses;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.NodeMemory;
 import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
@@ -27,14 +33,18 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The way of a gRPC request to its service: credentials first, before a message is read; then a {@link FrameGuard}, since Akka gRPC
- * bounds neither messages nor gzip.
+ * bounds neither messages nor gzip, and for clients the {@link MessageAdmission} to the memory budget.
  */
 final class GuardedRequests implements PortAccess {
     private static final String ENCODING = "grpc-encoding";
     /** For the methods that take no credentials. */
     private static final int STRANGERS_MESSAGE_BYTES_MAX = 4096;
 
+    /** Answered at once, also when the memory budget is used up. */
+    private static final String HEALTH_CHECK = "grpc.health.v1.Health/Check";
+
     private final ActorSystem<?> system;
+    private final long budgetBytes;
     private final DoorSettings settings;
     private final Logins logins;
     private final GrpcServices.Services services;
@@ -45,6 +55,7 @@ final class GuardedRequests implements PortAccess {
         this.system = system;
         this.settings = settings;
         this.services = services;
+        budgetBytes = NodeMemory.of(system).limits().heapBytes();
         DoorSecurity security = context.security();
         logins = new Logins(security, context.metadata(), system.executionContext());
         services.rows().forEach(row -> byName.put(row.description().name(), row));
@@ -104,9 +115,17 @@ final class GuardedRequests implements PortAccess {
         Function<HttpRequest, CompletionStage<HttpResponse>> handler =
                 service == null ? services.reflection() : service.handler(caller, system);
         String encoding = request.getHeader(ENCODING).map(HttpHeader::value).orElse("identity");
+        FrameGuardStage guard = guard(encoding, messageBytesMax);
+        Exchange exchange = Exchange.of(request).orElseThrow();
+        Graph<FlowShape<ByteString, ByteString>, NotUsed> messages = guard;
+        if (caller.caller().node()) exchange.admitNode();
+        else if (!method.equals(HEALTH_CHECK)) {
+            if (!exchange.admitClient()) return refuse(request, MemoryAccount.refusal());
+            messages = new MessageAdmission(exchange, service == null ? null : service.method(method), budgetBytes)
+                    .around(guard, messageBytesMax);
+        }
         try {
-            return handler.apply(
-                    request.removeHeader(ENCODING).transformEntityDataBytes(guard(encoding, messageBytesMax)));
+            return handler.apply(request.removeHeader(ENCODING).transformEntityDataBytes(messages));
         } catch (Exception fault) {
             return CompletableFuture.failedFuture(fault);
         }

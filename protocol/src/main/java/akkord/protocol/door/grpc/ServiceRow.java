@@ -9,6 +9,7 @@ import akka.japi.Function;
 import akkord.protocol.door.grpc.access.CallerServices;
 import akkord.protocol.door.grpc.access.GuardedServices;
 import akkord.protocol.door.grpc.service.GrpcStatuses;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import java.util.concurrent.CompletionStage;
 
 /** One row of the table in {@link GrpcServices}. */
@@ -21,6 +22,15 @@ record ServiceRow<S>(ServiceDescription description, Class<S> type, S service, H
                 S service,
                 Function<akka.actor.ActorSystem, Function<Throwable, Trailers>> failures,
                 ClassicActorSystemProvider system);
+    }
+
+    /** @param fullName such as {@code akkord.v1.Producer/Produce} */
+    MethodDescriptor method(String fullName) {
+        int slash = fullName.indexOf('/');
+        return description
+                .descriptor()
+                .findServiceByName(fullName.substring(fullName.lastIndexOf('.', slash) + 1, slash))
+                .findMethodByName(fullName.substring(slash + 1));
     }
 
     GuardedServices.Service<S> unguarded() {

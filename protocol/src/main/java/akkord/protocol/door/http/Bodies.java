@@ -3,6 +3,7 @@ package akkord.protocol.door.http;
 import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.HttpRequest;
 import akka.japi.Pair;
 import akka.stream.KillSwitches;
 import akka.stream.UniqueKillSwitch;
@@ -10,19 +11,37 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import akkord.protocol.door.grpc.port.Exchange;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.Pool;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Receives bodies of requests and messages of WebSockets, within bounds on each, on its time, and on all together. Any thread. */
+/** Receives bodies of requests and messages of WebSockets, within bounds on each, on its time, and on all together, and counts them in the node's memory budget. Any thread. */
 final class Bodies {
 
     /** For so long what was refused is still taken and dropped: many clients see no answer while they cannot send. */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
+    /** A body's buffer doubles as it grows. Decoded, the body is there as values and as batches. */
+    private static final int COPIES = 2;
+
+    /** Half of what a record takes from decoding to its entry in the response; its JSON has two separators at least. */
+    private static final long SEPARATOR_BYTES = 200;
+
+    /** Decoders refuse a body before it has more elements than these separators stand for. */
+    private static final int SEPARATORS_MAX = 200_000;
+
+    private final MemoryBudget memory;
+    private final long separatorsMax;
     private final ActorSystem<?> system;
     private final HttpSettings settings;
     private final AtomicLong heldBytes = new AtomicLong();
@@ -30,10 +49,24 @@ final class Bodies {
     Bodies(ActorSystem<?> system, HttpSettings settings) {
         this.system = system;
         this.settings = settings;
+        memory = NodeMemory.of(system);
+        separatorsMax = Math.max(SEPARATORS_MAX, 2L * settings.elementsMax());
     }
 
-    Share share() {
-        return new Share();
+    Share share(HttpRequest request) {
+        Optional<Exchange> exchange = Exchange.of(request);
+        return new Share(() -> exchange.ifPresent(Exchange::disconnect));
+    }
+
+    static HttpError exhausted() {
+        return new HttpError(503, MemoryAccount.EXHAUSTED);
+    }
+
+    /** Estimates the heap that this JSON takes once it is decoded. */
+    private long weight(byte[] json) {
+        long separators = 0;
+        for (byte character : json) if (character == '{' || character == '[' || character == ',') separators++;
+        return (long) COPIES * json.length + SEPARATOR_BYTES * Math.min(separators, separatorsMax);
     }
 
     /** @throws HttpError when a body of this size is too large */
@@ -47,7 +80,7 @@ final class Bodies {
 
     /** Completes when it is time to answer a request whose body nobody wants. */
     CompletionStage<Done> drop(Source<ByteString, ?> parts) {
-        Arrival arrival = new Arrival(share());
+        Arrival arrival = new Arrival(new Share(() -> {}));
         arrival.refuse(new HttpError(400, "no body is expected"));
         return arrival.run(parts).handle((nothing, refused) -> Done.done());
     }
@@ -59,8 +92,38 @@ final class Bodies {
     /** The bytes that one request or socket holds. */
     final class Share {
 
+        private final MemoryAccount received;
+        private final MemoryAccount records;
         private long bytes;
         private boolean isClosed;
+
+        private Share(Runnable disconnect) {
+            received = memory.open(Pool.RECEIVING, disconnect);
+            records = memory.open(Pool.IN_FLIGHT, disconnect);
+        }
+
+        /** Waits for the memory to decode and write the body's records, and to answer. Returns the bytes reserved in {@link #records}. */
+        CompletableFuture<Long> reserveRecords(byte[] body) {
+            return records.reserve(weight(body));
+        }
+
+        /** As {@link #reserveRecords}, but fails with a 503 after {@code akkord.http.memory-wait-max}. */
+        CompletionStage<Long> reserveRecordsInTime(byte[] body) {
+            return reserveRecords(body)
+                    .orTimeout(settings.memoryWaitMax().toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(late -> {
+                        throw exhausted();
+                    });
+        }
+
+        MemoryAccount records() {
+            return records;
+        }
+
+        /** Does not wait: the request may need memory for a fetch later. @throws HttpError when the tree does not fit */
+        void reserveTree(byte[] body) {
+            if (!received.tryReserve(weight(body))) throw exhausted();
+        }
 
         /** Fails with an {@link HttpError}. */
         CompletionStage<byte[]> receive(Source<ByteString, ?> parts) {
@@ -81,6 +144,10 @@ final class Bodies {
                 throw new HttpError(
                         503, "this node holds as many bodies as it may (akkord.http.bodies-size-max); try again");
             }
+            if (!received.tryReserve((long) COPIES * more)) {
+                heldBytes.addAndGet(-more);
+                throw exhausted();
+            }
             bytes += more;
         }
 
@@ -88,11 +155,14 @@ final class Bodies {
             if (isClosed) return;
             bytes -= less;
             heldBytes.addAndGet(-less);
+            received.release(COPIES * less);
         }
 
         synchronized void close() {
             giveBack(bytes);
             isClosed = true;
+            received.close();
+            records.close();
         }
     }
 
@@ -110,6 +180,7 @@ final class Bodies {
 
         CompletionStage<byte[]> run(Source<ByteString, ?> parts) {
             Cancellable timeout = after(settings.bodyTimeout(), this::timeOut);
+            share.received.awaitClient();
             Pair<UniqueKillSwitch, CompletionStage<Done>> stream = parts.viaMat(
                             KillSwitches.<ByteString>single(), Keep.right())
                     .toMat(Sink.foreach(this::add), Keep.both())
@@ -120,6 +191,7 @@ final class Bodies {
             });
             return whole.whenComplete((body, refused) -> {
                 timeout.cancel();
+                share.received.clientTransferred(0);
                 if (refused != null) after(LINGER, stream.first()::shutdown);
             });
         }
@@ -130,6 +202,8 @@ final class Bodies {
                 checkSize((long) received.size() + part.size());
                 share.take(part.size());
                 received.writeBytes(part.toArrayUnsafe());
+                share.received.clientTransferred(part.size());
+                share.received.awaitClient();
             } catch (HttpError tooMuch) {
                 refuse(tooMuch);
             }

@@ -2,6 +2,10 @@ package akkord.protocol.door.http;
 
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.Pool;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.typesafe.config.Config;
 import java.util.ArrayList;
@@ -22,6 +26,7 @@ public final class HeldRecords {
 
     private final long bytesMax;
     private final long leastBytes;
+    private final MemoryAccount account;
 
     /** Beyond the least shares. */
     private long heldBytes;
@@ -33,14 +38,16 @@ public final class HeldRecords {
      */
     public record Taken(List<PartitionRecords> partitions, long bytes, boolean isAll) {}
 
-    public HeldRecords(long bytesMax, long leastBytes) {
-        this.bytesMax = bytesMax;
+    public HeldRecords(long bytesMax, long leastBytes, MemoryBudget memory) {
+        this.bytesMax = Math.min(bytesMax, memory.limits().max(Pool.HTTP_RECORDS));
+        this.account = memory.open(Pool.HTTP_RECORDS);
         this.leastBytes = leastBytes;
     }
 
-    /** @param http the block {@code akkord.http} */
-    public static HeldRecords from(Config http) {
-        return new HeldRecords(http.getBytes("answers-size-max"), http.getBytes("answer-size-least"));
+    public static HeldRecords from(HttpContext context) {
+        Config http = context.config();
+        return new HeldRecords(
+                http.getBytes("answers-size-max"), http.getBytes("answer-size-least"), NodeMemory.of(context.system()));
     }
 
     public Share share() {
@@ -149,6 +156,7 @@ public final class HeldRecords {
         private void add(long more) {
             if (isClosed) return;
             heldBytes += Math.max(leastBytes, bytes + more) - Math.max(leastBytes, bytes);
+            account.add(more);
             bytes += more;
         }
     }

@@ -22,6 +22,7 @@ public final class HttpCall {
     private final HttpRequest request;
     private final Map<String, String> variables;
     private final byte[] body;
+    private final Bodies.Share memory;
     private final @Nullable CallerServices services;
     private final OpenStreams streams;
 
@@ -29,11 +30,13 @@ public final class HttpCall {
             HttpRequest request,
             Map<String, String> variables,
             byte[] body,
+            Bodies.Share memory,
             @Nullable CallerServices services,
             OpenStreams streams) {
         this.request = request;
         this.variables = variables;
         this.body = body;
+        this.memory = memory;
         this.services = services;
         this.streams = streams;
     }
@@ -107,7 +110,16 @@ public final class HttpCall {
 
     /** The body, which must be an object; no body is an empty one. */
     public JsonNode json() {
+        memory.reserveTree(body);
         return Json.tree(body);
+    }
+
+    /**
+     * Completes when the node has the memory to decode and write the records in the body, and to answer. Fails with a 503 if that
+     * takes too long. The memory is held until the response exists, so the handler must not fetch meanwhile.
+     */
+    public CompletionStage<?> memoryForRecords() {
+        return memory.reserveRecordsInTime(body);
     }
 
     /**

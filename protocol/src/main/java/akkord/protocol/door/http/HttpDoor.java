@@ -9,6 +9,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akkord.protocol.door.grpc.access.CallerServices;
 import akkord.protocol.door.grpc.access.PortAccess;
+import akkord.protocol.door.grpc.port.Exchange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -65,28 +66,29 @@ public final class HttpDoor {
         if (match.route().isOpen()) return handle(request, match, body, null);
         sites.check(request, match.route().isPage());
         return access.authenticate(request)
-                .thenCompose(services -> counted(() -> handle(request, match, body, services)));
+                .thenCompose(services -> counted(request, () -> handle(request, match, body, services)));
     }
 
     /** Only after the login: strangers who wait for their refusal must not take the places of users. */
-    private CompletionStage<HttpResponse> counted(Supplier<CompletionStage<HttpResponse>> work) {
+    private CompletionStage<HttpResponse> counted(HttpRequest request, Supplier<CompletionStage<HttpResponse>> work) {
         return completedFuture(requests.incrementAndGet())
-                .thenAccept(this::checkRoom)
+                .thenAccept(atWork -> checkRoom(request, atWork))
                 .thenCompose(admitted -> work.get())
                 .whenComplete((response, failure) -> requests.decrementAndGet());
     }
 
-    private void checkRoom(int atWork) {
+    private void checkRoom(HttpRequest request, int atWork) {
         if (atWork > requestsMax)
             throw new HttpError(
                     503, "this node is at work on " + requestsMax + " requests (akkord.http.requests-max); try again");
+        if (!Exchange.of(request).map(Exchange::admitClient).orElse(true)) throw Bodies.exhausted();
     }
 
     private CompletionStage<HttpResponse> handle(
             HttpRequest request, RouteTable.Match match, RequestBody body, @Nullable CallerServices services) {
         Route route = match.route();
         return body.read(route.accepted().keySet()).thenCompose(bytes -> route.handler()
-                .handle(new HttpCall(request, match.variables(), bytes, services, streams)));
+                .handle(new HttpCall(request, match.variables(), bytes, body.share(), services, streams)));
     }
 
     private HttpResponse refusal(HttpRequest request, HttpError error) {

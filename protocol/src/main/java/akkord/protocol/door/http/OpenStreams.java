@@ -20,6 +20,7 @@ import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import akkord.protocol.memory.MemoryAccount;
 import com.google.common.base.Splitter;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -74,7 +75,7 @@ final class OpenStreams {
                 .orElseThrow(() ->
                         new HttpError(426, "this is a WebSocket; open it with a client for those, over HTTP/1.1"));
         checkRoom(open.get() + 1);
-        Bodies.Share share = bodies.share();
+        Bodies.Share share = bodies.share(request);
         // The socket ends by ending its input, so that each message that was taken is answered first.
         SharedKillSwitch input = KillSwitches.shared("socket");
         AtomicReference<List<byte[]>> farewell = new AtomicReference<>(List.of());
@@ -95,13 +96,45 @@ final class OpenStreams {
                 .mapConcat(messages -> messages)
                 .via(stop.<byte[]>flow())
                 .via(input.<byte[]>flow())
-                .mapAsync(settings.socketInFlightMax(), message -> answer.apply(message)
-                        .whenComplete((answered, failure) -> share.giveBack(message.length)))
-                .map(OpenStreams::whole)
+                .mapAsync(1, message -> share.reserveRecords(message).thenApply(bytes -> new Reserved(message, bytes)))
+                .mapAsync(settings.socketInFlightMax(), message -> answer(message, answer, share))
+                .flatMapConcat(answered -> sendAndRelease(answered, share.records()))
                 .merge(pushed, true)
                 .concatLazy(Source.lazySource(() -> Source.from(farewell.get()).map(OpenStreams::whole)))
                 .backpressureTimeout(settings.answerTimeout())
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> share.close())));
+    }
+
+    /** A socket's message or its answer, with the bytes reserved for both. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Reserved(byte[] json, long bytes) {}
+
+    private static CompletionStage<Reserved> answer(
+            Reserved message, Function<byte[], CompletionStage<byte[]>> handler, Bodies.Share share) {
+        int messageBytes = message.json().length;
+        long reservedBytes = message.bytes();
+        return handler.apply(message.json())
+                .whenComplete((answered, failure) -> share.giveBack(messageBytes))
+                .thenApply(answered -> {
+                    share.records().awaitClient();
+                    return new Reserved(answered, reservedBytes);
+                });
+    }
+
+    private static Source<Message, ?> sendAndRelease(Reserved answer, MemoryAccount account) {
+        int answerBytes = answer.json().length;
+        long reservedBytes = answer.bytes();
+        Runnable release = () -> {
+            account.clientTransferred(answerBytes);
+            account.release(reservedBytes);
+        };
+        if (answerBytes <= Pieces.BYTES) {
+            release.run();
+            return inPieces(answer.json());
+        }
+        account.awaitClient();
+        return inPieces(answer.json())
+                .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> release.run()));
     }
 
     private static Message whole(byte[] json) {

@@ -25,7 +25,7 @@ final class RequestBody {
     RequestBody(HttpRequest request, Bodies bodies) {
         this.request = request;
         this.bodies = bodies;
-        this.share = bodies.share();
+        this.share = bodies.share(request);
     }
 
     /** @param mediaTypes that the route accepts; none: it looks at no body */
@@ -43,6 +43,10 @@ final class RequestBody {
             checkType(mediaTypes);
             return isGzip ? unpacked(bytes) : bytes;
         });
+    }
+
+    Bodies.Share share() {
+        return share;
     }
 
     /** Completes when the answer may be sent. */

@@ -60,7 +60,8 @@ public final class KafkaDoor {
         workers.allowCoreThreadTimeOut(true);
         TransferCounters counters = new TransferCounters();
         RequestTable table = new RequestTable(context, settings.topicWaitMax());
-        Services services = new Services(table, workers, new WelcomePage(context), counters, context.quotas());
+        Services services =
+                new Services(table, workers, new WelcomePage(context), counters, context.quotas(), context.memory());
         return new Prepared(settings, services, workers, counters, table);
     }
 

@@ -7,6 +7,7 @@ import akkord.protocol.door.kafka.setting.SettingContext;
 import akkord.protocol.door.kafka.share.ShareContext;
 import akkord.protocol.door.kafka.topic.TopicContext;
 import akkord.protocol.door.kafka.transaction.TransactionContext;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.quota.QuotaLedger;
 
 /** What the Kafka door needs of the node it belongs to; each kind of request sees its own part. */
@@ -25,5 +26,10 @@ public interface KafkaDoorContext
     /** Asked once; the node's other doors count in the same one. */
     default QuotaLedger quotas() {
         return QuotaLedger.NONE;
+    }
+
+    /** Asked once; shared by all doors of the node. */
+    default MemoryBudget memory() {
+        return MemoryBudget.unlimited();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.memory.MemoryBudget;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.Arrays;
@@ -17,7 +18,7 @@ class HeldRecordsTest {
     private static final int LEAST = 8 << 10;
     private static final int LARGE = 100_000;
 
-    private final HeldRecords held = new HeldRecords(MAX, LEAST);
+    private final HeldRecords held = new HeldRecords(MAX, LEAST, MemoryBudget.unlimited());
 
     @Test
     void readersThatStallHoldLittleMoreThanTheBoundAndSmallRecordsGoOn() {

@@ -39,7 +39,7 @@ final class FetchCall {
             FetchBytes.Share share,
             FetchWait wait) {
         int bytesMax = reads.bytesMax(request);
-        return reads.read(positions, share.take(bytesMax)).thenCompose(round -> {
+        return reads.read(positions, share, bytesMax).thenCompose(round -> {
             long missing =
                     Math.min(bytesMax, Math.max(1, Integer.toUnsignedLong(request.getMinBytes()))) - round.bytes();
             boolean enough = missing <= 0

@@ -9,6 +9,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.grpc.service.LocalLeaders;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionFetch;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.partition.FetchWait;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,14 +40,12 @@ final class FetchReads {
         this.settings = settings;
         this.reader = new PartitionReader(leaders, settings.batchDecompressedBytesMax());
         this.files = system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher"));
-        this.bytes = new FetchBytes(settings.inFlightBytesMax(), settings.bytesLeast());
+        this.bytes = new FetchBytes(settings.inFlightBytesMax(), settings.bytesLeast(), NodeMemory.of(system));
         this.turns = new ReadTurns(settings.streamsReadingMax());
     }
 
     int bytesMax(FetchRequest request) {
-        int asked = request.getMaxBytes();
-        if (asked == 0) return settings.bytesDefault();
-        return asked < 0 ? settings.bytesMax() : Math.min(asked, settings.bytesMax());
+        return settings.bytesMax(request.getMaxBytes());
     }
 
     /** See {@link ReadTurns#until}. */
@@ -107,15 +106,17 @@ final class FetchReads {
     }
 
     /** One look at each position; the first to have anything gives a batch however large. */
-    CompletionStage<FetchRound> read(List<FetchPosition> positions, int bytesMax) {
-        return CompletableFuture.supplyAsync(() -> round(positions, bytesMax), files);
+    CompletionStage<FetchRound> read(List<FetchPosition> positions, FetchBytes.Share share, int bytesMax) {
+        return share.reserve(bytesMax).thenApplyAsync(granted -> round(positions, granted), files);
     }
 
     private FetchRound round(List<FetchPosition> positions, int bytesMax) {
         List<PartitionRead> reads = new ArrayList<>(positions.size());
         int left = bytesMax;
+        int recordsLeft = FetchBytes.recordsMax(bytesMax);
         for (FetchPosition position : positions) {
-            PartitionRead read = reader.read(position, Math.max(0, left), left == bytesMax);
+            PartitionRead read = reader.read(position, recordsLeft > 0 ? Math.max(0, left) : 0, left == bytesMax);
+            if (read.records() != null) recordsLeft -= read.records().getRecordsCount();
             left -= read.bytes();
             reads.add(read);
         }

@@ -10,4 +10,11 @@ public record FetchSettings(
         int bytesLeast,
         int streamsReadingMax,
         Duration waitMax,
-        int batchDecompressedBytesMax) {}
+        int batchDecompressedBytesMax) {
+
+    /** @param asked the request's {@code max_bytes}, which is unsigned */
+    int bytesMax(int asked) {
+        if (asked == 0) return bytesDefault;
+        return asked < 0 ? bytesMax : Math.min(asked, bytesMax);
+    }
+}

@@ -70,7 +70,7 @@ final class FetchStreamCall {
             CompletableFuture<Void> over = new CompletableFuture<>();
             turn = over;
             if (ended) over.complete(null);
-            return reads.turnUntil(over).thenCompose(mine -> reads.read(positions, share.take(bytesMax)));
+            return reads.turnUntil(over).thenCompose(mine -> reads.read(positions, share, bytesMax));
         }
 
         CompletionStage<Optional<Pair<List<FetchPosition>, FetchResponse>>> next(List<FetchPosition> positions) {
@@ -106,7 +106,7 @@ final class FetchStreamCall {
             if (goOn.size() > 1) Collections.rotate(goOn, -1);
             FetchResponse response = new FetchRound(all).response();
             round.countAsSent();
-            share.keep(response.getSerializedSize());
+            share.keep(response);
             return Pair.create(goOn, response);
         }
 

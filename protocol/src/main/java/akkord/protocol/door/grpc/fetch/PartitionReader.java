@@ -154,7 +154,7 @@ final class PartitionReader {
     /**
      * The first batch may begin below the offset asked for, and the last one end above {@code below}. What was
      * compressed may be far larger than its place in the log: the answer ends in the middle of a batch, behind at
-     * least one record, when it has twice the size asked for.
+     * least one record, when it has twice the size asked for, or {@link FetchBytes#recordsMax} records.
      */
     private DecodedRecords decode(
             LogSlice slice,
@@ -168,6 +168,7 @@ final class PartitionReader {
         slice.copyTo(batches);
         BatchReader reader = new BatchReader(batches.flip(), decompressedBytesMax, filter);
         long answerMax = 2L * Math.max(1, bytesMax);
+        int recordsMax = FetchBytes.recordsMax(bytesMax);
         int bytes = 0;
         long next = offset;
         try {
@@ -175,7 +176,8 @@ final class PartitionReader {
                 if (reader.offset() < offset || reader.offset() >= below) continue;
                 FetchedRecord record = record(reader);
                 int size = record.getSerializedSize();
-                if (bytes > 0 && bytes + (long) size > answerMax) return new DecodedRecords(bytes, record.getOffset());
+                boolean isFull = bytes + (long) size > answerMax || records.getRecordsCount() >= recordsMax;
+                if (bytes > 0 && isFull) return new DecodedRecords(bytes, record.getOffset());
                 records.addRecords(record);
                 bytes += size;
                 next = record.getOffset() + 1;

@@ -22,6 +22,9 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.memory.HeldUntilPulled;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.NodeImage;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -39,8 +42,13 @@ public final class RemoteFetch implements Fetch {
 
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
+    /** While one response waits for its client, the next is decoded and a third fills the stream's window. */
+    private static final int RESPONSES_HELD = 3;
+
     private final ActorSystem<?> system;
     private final LocalLeaders led;
+    private final FetchSettings settings;
+    private final MemoryBudget memory;
     private final Fetch here;
     private final PeerClients<FetchClient> peers;
 
@@ -50,6 +58,8 @@ public final class RemoteFetch implements Fetch {
     public RemoteFetch(PeerPorts ports, LocalLeaders led, FetchSettings settings) {
         this.system = ports.system();
         this.led = led;
+        this.settings = settings;
+        this.memory = NodeMemory.of(system);
         this.here = new LocalFetch(system, led, settings);
         // what the other one lets out is for it to bound: a client there is given the same
         this.peers = new PeerClients<>(
@@ -66,7 +76,12 @@ public final class RemoteFetch implements Fetch {
     }
 
     private Source<FetchResponse, NotUsed> stream(Part part) {
-        return whileItLeads(part, part.node().fetchStream(part.request()));
+        Source<FetchResponse, NotUsed> responses = part.node().fetchStream(part.request());
+        if (part.leader() == null) return responses;
+        return whileItLeads(
+                part,
+                responses.via(
+                        new HeldUntilPulled<FetchResponse>(response -> RESPONSES_HELD * FetchBytes.weight(response))));
     }
 
     private CompletionStage<FetchResponse> once(Part part, FetchRequest request) {
@@ -237,8 +252,14 @@ public final class RemoteFetch implements Fetch {
         return parts;
     }
 
-    private static FetchRequest.Builder share(FetchRequest request, boolean isElsewhere) {
-        return request.toBuilder().clearPartitions().setOnlyHere(request.getOnlyHere() || isElsewhere);
+    private FetchRequest.Builder share(FetchRequest request, boolean isElsewhere) {
+        FetchRequest.Builder share =
+                request.toBuilder().clearPartitions().setOnlyHere(request.getOnlyHere() || isElsewhere);
+        if (!isElsewhere) return share;
+        // The leader sizes its response by its own budget, but the response is held here.
+        int asked = settings.bytesMax(request.getMaxBytes());
+        int affordable = FetchBytes.affordable(memory, asked, settings.bytesLeast());
+        return affordable < asked ? share.setMaxBytes(affordable) : share;
     }
 
     /** Empty: for this node. */

@@ -2,6 +2,7 @@ package akkord.protocol.door.grpc.port;
 
 import akka.util.ByteIterator;
 import akka.util.ByteString;
+import com.google.common.primitives.Ints;
 
 /**
  * Follows the frames that one HTTP/2 client sends (RFC 9113, section 4.1), since Akka HTTP collects a header block of any size. Reads
@@ -12,10 +13,19 @@ final class HeaderBlockBound {
 
     private static final int DATA = 0;
     private static final int HEADERS = 1;
+    private static final int RST_STREAM = 3;
     private static final int CONTINUATION = 9;
     private static final int END_HEADERS = 4;
 
+    /** Hears of the frames that change what a stream holds. */
+    interface Streams {
+        default void data(int streamId, int bytes) {}
+
+        default void reset(int streamId) {}
+    }
+
     private final int bytesMax;
+    private final Streams streams;
     private final byte[] head = new byte[9];
     private int headBytes;
     private int bytesToSkip = PREFACE_BYTES;
@@ -23,7 +33,8 @@ final class HeaderBlockBound {
     private boolean insideBlock;
 
     /** @param bytesMax of a header block with all its continuations, and of any other frame that is not data */
-    HeaderBlockBound(int bytesMax) {
+    HeaderBlockBound(int bytesMax, Streams streams) {
+        this.streams = streams;
         this.bytesMax = bytesMax;
     }
 
@@ -49,5 +60,8 @@ final class HeaderBlockBound {
         boolean continues = insideBlock;
         if (head[3] == HEADERS || head[3] == CONTINUATION) insideBlock = (head[4] & END_HEADERS) == 0;
         if (head[3] != DATA) blockBytes = (continues ? blockBytes : 0) + head.length + bytesToSkip;
+        int streamId = Ints.fromBytes(head[5], head[6], head[7], head[8]) & Integer.MAX_VALUE;
+        if (head[3] == DATA) streams.data(streamId, bytesToSkip);
+        if (head[3] == RST_STREAM) streams.reset(streamId);
     }
 }

@@ -154,6 +154,11 @@ final class HttpEngines {
                 });
     }
 
+    /** 0 in HTTP/1.1. */
+    static int streamId(akka.http.javadsl.model.HttpRequest request) {
+        return request.getAttribute(Http2.streamId()).map(Integer.class::cast).orElse(0);
+    }
+
     private static String protocol(SessionBytes first) {
         return first.bytes().startsWith(PREFACE_BEGINS, 0) ? "h2" : "http/1.1";
     }

@@ -3,6 +3,8 @@ package akkord.protocol.door.grpc.port;
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.ActorSystem;
+import akka.actor.Cancellable;
+import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -22,6 +24,8 @@ import akka.stream.javadsl.TLS;
 import akka.stream.javadsl.TLSPlacebo;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authentication.Strangers;
 import java.time.Duration;
@@ -41,14 +45,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Accepts connections and gives their requests to one handler. The bytes of each pass through the quota on new connections, the bound
- * on strangers, TLS, and the bound on header blocks, in this order.
+ * on strangers, the memory budget, TLS, and the bound on header blocks, in this order.
  */
 public final class HttpPort {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
     private static final String TLS_DISPATCHER = "akkord.tls-dispatcher";
     private static final String[] APPLICATION_PROTOCOLS = {"h2", "http/1.1"};
 
+    /** Connections that the memory budget has no room for stay for a moment: they may be from another node, or need their refusal. */
+    private static final int SURPLUS_CONNECTIONS_MAX = 64;
+
+    private static final Duration SURPLUS_TIME_MAX = Duration.ofSeconds(5);
+
     private final ActorSystem system;
+    private final MemoryBudget memory;
+    private final Strangers<PortConnection> surplus = new Strangers<>();
     private final ServerSettings server;
     private final PortSettings settings;
     private final Protection protection;
@@ -66,6 +77,7 @@ public final class HttpPort {
         this.system = system;
         this.server = server;
         this.protection = protection;
+        memory = NodeMemory.of(Adapter.toTyped(system));
         settings = PortSettings.from(system.settings().config());
         engines = new HttpEngines(
                 system,
@@ -114,8 +126,8 @@ public final class HttpPort {
                     "refusing a connection of {} to the gRPC port: {}",
                     socket.remoteAddress(),
                     isFull
-                            ? settings.encryptedConnectionsMax() + " connections with TLS are open;"
-                                    + " more need a larger heap (AKKORD_HEAP, akkord.grpc.connections.encrypted-max)"
+                            ? settings.encryptedConnectionsMax()
+                                    + " connections with TLS are open (akkord.grpc.connections.encrypted-max)"
                             : "it is above the quota on new connections");
         } catch (RuntimeException fault) {
             LOG.error("a connection of {} to the gRPC port cannot be served", socket.remoteAddress(), fault);
@@ -130,13 +142,16 @@ public final class HttpPort {
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         SSLEngine engine =
                 protection.tls().map(Supplier::get).map(HttpPort::offeringHttp).orElse(null);
-        PortConnection connection = new PortConnection(socket.remoteAddress(), engine, settings);
+        PortConnection connection =
+                new PortConnection(socket.remoteAddress(), engine, settings, memory, system.dispatcher());
+        if (!connection.admit()) addSurplus(connection);
         RemoteAddress remote = RemoteAddress.create(socket.remoteAddress());
         Flow<ByteString, ByteString, NotUsed> network =
                 Flow.fromGraph(connection.plug().<ByteString>flow()).viaMat(socket.flow(), Keep.right());
         if (!delay.isZero()) network = network.initialDelay(delay);
         if (protection.asksForCredentials())
             network = network.mapAsync(1, connection::admit).filter(bytes -> !connection.isClosed());
+        network = network.mapAsync(1, connection::whenReadable);
         if (protection.asksForCredentials() || engine != null) addStranger(connection);
         connection.whenAuthenticated().thenRun(() -> strangers.remove(connection));
         BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
@@ -153,9 +168,26 @@ public final class HttpPort {
                 .run(system)
                 .handle((done, broken) -> {
                     connection.ended();
+                    surplus.remove(connection);
                     strangers.remove(connection);
                     return Done.done();
                 });
+    }
+
+    private void addSurplus(PortConnection connection) {
+        String why = "this node's memory for connections is used up (akkord.memory, AKKORD_HEAP)";
+        surplus.add(connection, connection.address(), SURPLUS_CONNECTIONS_MAX).ifPresent(one -> one.close(why));
+        Cancellable timeout = system.scheduler()
+                .scheduleOnce(
+                        SURPLUS_TIME_MAX,
+                        () -> {
+                            if (!connection.admit() && !connection.hasEnded()) connection.close(why);
+                        },
+                        system.dispatcher());
+        connection.whenKept().thenRun(() -> {
+            timeout.cancel();
+            surplus.remove(connection);
+        });
     }
 
     private void addStranger(PortConnection connection) {
@@ -192,7 +224,17 @@ public final class HttpPort {
     }
 
     private Predicate<ByteString> frames(PortConnection connection) {
-        HeaderBlockBound bound = new HeaderBlockBound(settings.headerBlockBytesMax());
+        HeaderBlockBound bound = new HeaderBlockBound(settings.headerBlockBytesMax(), new HeaderBlockBound.Streams() {
+            @Override
+            public void data(int streamId, int bytes) {
+                connection.buffers().received(streamId, bytes);
+            }
+
+            @Override
+            public void reset(int streamId) {
+                connection.reset(streamId);
+            }
+        });
         return bytes -> {
             if (bound.admits(bytes)) return true;
             connection.close("it sent a header block or control frame of more than " + settings.headerBlockBytesMax()
@@ -206,10 +248,12 @@ public final class HttpPort {
             HttpRequest request,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         if (!protection.asksForCredentials()) connection.authenticated();
-        return CompletableFuture.completedFuture(request.addAttribute(PortConnection.KEY, connection))
+        Exchange exchange = connection.begin(HttpEngines.streamId(request));
+        return CompletableFuture.completedFuture(
+                        request.addAttribute(PortConnection.KEY, connection).addAttribute(Exchange.KEY, exchange))
                 .thenCompose(marked -> connection.serve(marked, handler))
-                .handle((response, fault) ->
-                        (akka.http.scaladsl.model.HttpResponse) (fault == null ? response : failed(fault)));
+                .handle((response, fault) -> (akka.http.scaladsl.model.HttpResponse)
+                        exchange.counted(fault == null ? response : failed(fault)));
     }
 
     private static HttpResponse failed(Throwable fault) {

@@ -7,6 +7,9 @@ import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.StreamTcpException;
 import akka.util.ByteString;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
@@ -14,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +40,9 @@ public final class PortConnection {
     private static final Logger LOG = LoggerFactory.getLogger(PortConnection.class);
     private static final int REFUSALS_LOGGED_MAX = 10;
 
+    /** A paused connection also looks again after this time, since other connections may have released memory. */
+    private static final long PAUSE_MILLIS_MAX = 100;
+
     private final InetSocketAddress remote;
     private final @Nullable SSLEngine engine;
     private final PortSettings settings;
@@ -49,11 +56,26 @@ public final class PortConnection {
     private final AtomicReference<CompletableFuture<Void>> lastTurn =
             new AtomicReference<>(CompletableFuture.completedFuture(null));
     private final Set<String> refusals = new HashSet<>();
+    private final MemoryBudget memory;
+    private final Executor executor;
+    private final MemoryAccount account;
+    private final StreamBuffers buffers;
+    private final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Void> kept = new CompletableFuture<>();
 
-    PortConnection(InetSocketAddress remote, @Nullable SSLEngine engine, PortSettings settings) {
+    PortConnection(
+            InetSocketAddress remote,
+            @Nullable SSLEngine engine,
+            PortSettings settings,
+            MemoryBudget memory,
+            Executor executor) {
+        this.executor = executor;
         this.remote = remote;
         this.engine = engine;
         this.settings = settings;
+        this.memory = memory;
+        account = memory.open(Pool.HTTP_CONNECTIONS);
+        buffers = new StreamBuffers(memory);
     }
 
     public static PortConnection of(HttpRequest request) {
@@ -96,6 +118,71 @@ public final class PortConnection {
     /** Checks that still wait for their turn are not made. */
     void ended() {
         ended = true;
+        account.close();
+        buffers.close();
+        exchanges.forEach(Exchange::cancelled);
+    }
+
+    /** Counts the connection in the budget, unless that is done. False if there is no room for it. */
+    boolean admit() {
+        if (kept.isDone()) return true;
+        synchronized (kept) {
+            if (!kept.isDone() && !account.tryReserve(heapBytes())) return false;
+            kept.complete(null);
+            return true;
+        }
+    }
+
+    /** Counts the connection whether or not there is room. */
+    void keep() {
+        if (kept.isDone()) return;
+        synchronized (kept) {
+            account.set(heapBytes());
+            kept.complete(null);
+        }
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    CompletionStage<Void> whenKept() {
+        return kept;
+    }
+
+    private long heapBytes() {
+        return engine == null ? PortSettings.PLAIN_CONNECTION_BYTES : PortSettings.ENCRYPTED_CONNECTION_BYTES;
+    }
+
+    /** @param streamId 0 in HTTP/1.1 */
+    Exchange begin(int streamId) {
+        Exchange exchange = new Exchange(this, streamId, memory);
+        exchanges.add(exchange);
+        if (ended) exchange.cancelled();
+        return exchange;
+    }
+
+    void remove(Exchange exchange) {
+        exchanges.remove(exchange);
+        buffers.forget(exchange.streamId());
+    }
+
+    void reset(int streamId) {
+        for (Exchange exchange : exchanges) if (exchange.streamId() == streamId) exchange.cancelled();
+    }
+
+    StreamBuffers buffers() {
+        return buffers;
+    }
+
+    /** Holds back the socket's bytes while HTTP/2 has buffered more than the budget allows. */
+    CompletionStage<ByteString> whenReadable(ByteString bytes) {
+        if (buffers.isOverdrawn())
+            throw close("its unread requests do not fit this node's memory for clients (akkord.memory)");
+        CompletableFuture<Void> changed = new CompletableFuture<>();
+        if (ended || !buffers.mustPause(() -> changed.complete(null))) return CompletableFuture.completedFuture(bytes);
+        return changed.completeOnTimeout(null, PAUSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .thenComposeAsync(again -> whenReadable(bytes), executor);
     }
 
     CompletionStage<Void> whenAuthenticated() {

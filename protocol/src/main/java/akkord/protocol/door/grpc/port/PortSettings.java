@@ -11,7 +11,10 @@ record PortSettings(
         long encryptedConnectionsMax,
         Duration handshakeTimeout) {
     /** Akka's buffers for TLS, the engine, and the stages of HTTP/2. */
-    private static final long ENCRYPTED_CONNECTION_BYTES = 100 * 1024;
+    static final long ENCRYPTED_CONNECTION_BYTES = 100 * 1024;
+
+    /** The stages of HTTP/2, measured at 45 to 65 KB. */
+    static final long PLAIN_CONNECTION_BYTES = 64 * 1024;
 
     /** The body of a request that upgrades its connection may cost what a header block may, and has to fit what a stranger may send. */
     long upgradeBodyBytesMax() {
@@ -25,7 +28,7 @@ record PortSettings(
                 Math.toIntExact(port.getBytes("header-block-size-max")),
                 port.getBytes("unauthenticated-size-max"),
                 port.getInt("unauthenticated-max"),
-                encryptedMax > 0 ? encryptedMax : Runtime.getRuntime().maxMemory() / 2 / ENCRYPTED_CONNECTION_BYTES,
+                encryptedMax > 0 ? encryptedMax : Long.MAX_VALUE,
                 port.getDuration("handshake-timeout"));
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +18,19 @@ final class InFlightBytes {
     private final long bytesMax;
     private final int waitingMax;
     private final Deque<Waiting> line = new ArrayDeque<>();
+    private final LongConsumer onHeld;
     private long held;
 
     private record Waiting(int bytes, CompletableFuture<Void> turn) {}
 
     /** @param waitingMax how many may wait in line; one more is refused */
     InFlightBytes(long bytesMax, int waitingMax) {
+        this(bytesMax, waitingMax, held -> {});
+    }
+
+    /** @param onHeld gets the bytes held after each change, for requests that the port does not count in the memory budget */
+    InFlightBytes(long bytesMax, int waitingMax, LongConsumer onHeld) {
+        this.onHeld = onHeld;
         this.bytesMax = bytesMax;
         this.waitingMax = waitingMax;
     }
@@ -32,6 +40,7 @@ final class InFlightBytes {
         synchronized (this) {
             if (line.isEmpty() && fits(bytes)) {
                 held += bytes;
+                onHeld.accept(held);
                 return CompletableFuture.completedFuture(null);
             }
             if (line.size() >= waitingMax)
@@ -54,6 +63,7 @@ final class InFlightBytes {
                 held += waiting.bytes;
                 next.add(waiting);
             }
+            onHeld.accept(held);
         }
         next.forEach(waiting -> waiting.turn.complete(null));
     }

@@ -7,6 +7,8 @@ import akkord.protocol.door.grpc.service.GrpcStatuses;
 import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.BatchesPart;
 import akkord.protocol.grpc.v1.Peers;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.AppendResult.Appended;
 import akkord.protocol.partition.AppendResult.NotAppended;
@@ -28,9 +30,12 @@ public final class PeersService implements Peers {
     /** Requests of one node that may wait for a partition. */
     private final int waitingMax;
 
-    public PeersService(ProduceCall produce, ProduceSettings settings) {
+    public PeersService(ProduceCall produce, ProduceSettings settings, MemoryBudget memory) {
         this.produce = produce;
-        this.inFlight = new InFlightBytes(settings.inFlightBytesMax(), settings.waitingMax());
+        this.inFlight = new InFlightBytes(
+                Math.min(settings.inFlightBytesMax(), memory.limits().max(Pool.FORWARDED)),
+                settings.waitingMax(),
+                memory.open(Pool.FORWARDED)::set);
         this.waitingMax = settings.waitingMax();
     }
 

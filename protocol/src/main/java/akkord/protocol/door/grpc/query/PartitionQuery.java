@@ -14,6 +14,7 @@ import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryProgress;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.memory.HeldUntilPulled;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.time.SpareTime;
 import io.grpc.Status;
@@ -27,6 +28,9 @@ import java.util.List;
 final class PartitionQuery {
 
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+
+    /** A found record's objects, beside its bytes. */
+    private static final long RECORD_BYTES = 192;
 
     private final QueryContext context;
     private final SpareTime spareTime;
@@ -62,8 +66,16 @@ final class PartitionQuery {
     }
 
     private Source<QueryResponse, NotUsed> attempt() {
-        return Source.lazySource(() -> atLeader().map(this::advanced).concatLazy(Source.lazySource(this::end)))
+        return Source.lazySource(() -> atLeader()
+                        .via(new HeldUntilPulled<QueryResponse>(PartitionQuery::weight))
+                        .map(this::advanced)
+                        .concatLazy(Source.lazySource(this::end)))
                 .mapMaterializedValue(ignored -> NotUsed.getInstance());
+    }
+
+    /** The response with its objects, and the next one, which is read ahead. */
+    private static long weight(QueryResponse response) {
+        return 2 * (response.getSerializedSize() + RECORD_BYTES * response.getRecordsCount());
     }
 
     private Source<QueryResponse, NotUsed> atLeader() {

@@ -38,9 +38,13 @@ public final class ProduceRoutes {
 
     public List<Route> all() {
         return List.of(
-                post("/topics/{topic}", "Writes records to a topic").to(call -> write(call, records(call))),
+                post("/topics/{topic}", "Writes records to a topic").to(admitted(call -> write(call, records(call)))),
                 post("/topics/{topic}/partitions/{partition}", "Writes records to one partition")
-                        .to(this::toPartition));
+                        .to(admitted(this::toPartition)));
+    }
+
+    private static Route.Handler admitted(Route.Handler handler) {
+        return call -> call.memoryForRecords().thenCompose(reserved -> handler.handle(call));
     }
 
     private static Route.Builder post(String path, String summary) {

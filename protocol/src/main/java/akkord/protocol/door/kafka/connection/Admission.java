@@ -33,6 +33,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     private final InetAddress address;
     private final boolean nodesLogIn;
     private Place place = Place.NONE;
+    private Runnable onNode = () -> {};
 
     private enum Place {
         /** It takes none, or none any more. */
@@ -47,11 +48,25 @@ final class Admission extends ChannelInboundHandlerAdapter {
         this.address = address;
     }
 
-    /** Whether the connection may stay, at least until its first request; if so, {@link #leave} must follow. */
-    boolean enter() {
-        if (limits.enter(address)) place = Place.COUNTED;
+    /**
+     * Whether the connection may stay, at least until its first request; if so, {@link #leave} must follow.
+     *
+     * @param hasMemory whether the node's memory budget has room for it
+     */
+    boolean enter(boolean hasMemory) {
+        if (hasMemory && limits.enter(address)) place = Place.COUNTED;
         else if (limits.enterBeyond()) place = Place.BEYOND;
         return place != Place.NONE;
+    }
+
+    /** {@code action} runs when the connection turns out to be another node's. */
+    void onNode(Runnable action) {
+        onNode = action;
+    }
+
+    void leaveAsNode() {
+        leave();
+        onNode.run();
     }
 
     /** A second call changes nothing. */
@@ -73,7 +88,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (isFollower((ByteBuf) message)) {
-            if (!nodesLogIn) leave();
+            if (!nodesLogIn) leaveAsNode();
         } else if (place == Place.BEYOND) {
             ((ByteBuf) message).release();
             refuse(context);

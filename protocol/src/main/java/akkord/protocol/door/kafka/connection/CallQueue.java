@@ -30,6 +30,8 @@ final class CallQueue {
     private long requestBytesUnderWay;
     private long requestElementsUnderWay;
     private long regionBytesUnsent;
+    private long bufferBytesUnsent;
+    private long sentBytes;
 
     /** An answer is ready, but the client has not taken enough of the earlier ones. */
     private boolean stalled;
@@ -138,6 +140,7 @@ final class CallQueue {
 
     private void regionSent(long bytes) {
         regionBytesUnsent -= bytes;
+        sentBytes += bytes;
         liveness.active();
         if (stalled || !unsent.isEmpty() || !channel.config().isAutoRead()) scheduleDrain.run();
     }
@@ -149,7 +152,29 @@ final class CallQueue {
 
     void countUnsent() {
         ChannelOutboundBuffer written = channel.unsafe().outboundBuffer();
-        unsent.count(written == null ? 0 : written.totalPendingWriteBytes());
+        long pending = written == null ? 0 : written.totalPendingWriteBytes();
+        sentBytes += Math.max(0, bufferBytesUnsent - pending);
+        bufferBytesUnsent = pending;
+        unsent.count(pending);
+    }
+
+    /** Direct memory of the requests under way and of unsent responses. */
+    long heldBytes() {
+        return requestBytesUnderWay + bufferBytesUnsent;
+    }
+
+    long heldElements() {
+        return requestElementsUnderWay;
+    }
+
+    /** Bytes that the client has taken after they had to wait for it, since the connection began. */
+    long sentBytes() {
+        return sentBytes;
+    }
+
+    /** Whether responses wait for the client to read. */
+    boolean awaitsClient() {
+        return stalled || bufferBytesUnsent > 0;
     }
 
     void abandonUnderWay() {

@@ -2,6 +2,7 @@ package akkord.protocol.door.kafka.connection;
 
 import akkord.protocol.door.kafka.connection.Call.Outcome;
 import akkord.protocol.door.kafka.login.Login;
+import akkord.protocol.memory.MemoryAccount;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -15,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
@@ -41,6 +43,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final Login login;
     private final CallQueue calls;
     private final PartialRequests.Share room;
+    private final ConnectionMemory held;
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
     private boolean reading;
@@ -64,6 +67,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         this.mute = new Mute(channel, this::scheduleDrain);
         this.liveness = new Liveness(settings);
         this.room = memory.partialRequests().share(this::scheduleDrain);
+        this.held = new ConnectionMemory(services.memory(), room, this::scheduleDrain, this::evict);
         this.services = services;
         this.channel = channel;
         this.frames = new FrameReader(allocator, channel.alloc(), settings.requestBytesMax(), this);
@@ -83,7 +87,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return !liveness.isEnding()
                 && !login.isChecking()
                 && !frames.awaitsRoom()
-                && (inputEnded || (!mute.isOn() && calls.isWithinBounds()));
+                && (inputEnded || (!mute.isOn() && !held.isPaused() && calls.isWithinBounds()));
     }
 
     @Override
@@ -107,12 +111,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     @Override
     public boolean takeRoom(int bytes) {
-        return room.take(bytes);
+        return held.growRequest(bytes);
     }
 
     @Override
     public void giveRoomBack() {
-        room.giveBack();
+        held.requestComplete();
     }
 
     @Override
@@ -150,7 +154,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         call.throttle(throttled);
         calls.add(call);
         services.counters().requests().increment();
-        if (throttled == null) dispatch(kind, call, decoded);
+        if (!held.admitsElements(decoded.elements())) call.fail(new TimeoutException(MemoryAccount.EXHAUSTED));
+        else if (throttled == null) dispatch(kind, call, decoded);
         else throttled.whenDue(decoded.body(), mute, () -> dispatch(kind, call, decoded));
     }
 
@@ -228,7 +233,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         try {
             drainScheduled.set(false);
             calls.sendReady();
+            held.update(calls);
             readOnOrOff();
+            held.endTurn();
+            held.update(calls);
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         }
@@ -296,6 +304,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         channel.close();
     }
 
+    /** Any thread. */
+    private void evict() {
+        LOG.info(
+                "closing the Kafka connection of {}: it has stalled while other clients wait for memory (akkord.memory.stalled-after)",
+                channel.remoteAddress());
+        giveUp();
+    }
+
+    void servesNode() {
+        held.servesNode();
+    }
+
     /** Memory that its half request holds. A glimpse, from any thread. */
     long partialRequestBytes() {
         return room.held();
@@ -326,6 +346,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             calls.abandonUnderWay();
             frames.close();
             calls.countUnsent();
+            held.close();
         }
     }
 

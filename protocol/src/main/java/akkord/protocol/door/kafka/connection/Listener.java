@@ -4,6 +4,8 @@ import akkord.protocol.config.SecurityProtocol;
 import akkord.protocol.door.kafka.login.ChannelTls;
 import akkord.protocol.door.kafka.login.Login;
 import akkord.protocol.door.kafka.login.PendingLogins;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.bootstrap.ServerBootstrap;
@@ -45,6 +47,11 @@ public final class Listener {
     /** Answers of this many bytes, regions aside, may wait for a client before it is no longer read from. */
     private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
+    private static final long PLAIN_CONNECTION_BYTES = 2 << 10;
+
+    /** An estimate; BoringSSL keeps most of a connection's state outside the heap. */
+    private static final long ENCRYPTED_CONNECTION_BYTES = 16 << 10;
+
     private final ListenerSettings settings;
     private final Services services;
     private final ConnectionLimits limits;
@@ -60,7 +67,7 @@ public final class Listener {
         this.settings = settings;
         this.services = services;
         this.limits = new ConnectionLimits(settings.connectionCounts());
-        this.memory = SharedMemory.of(settings);
+        this.memory = SharedMemory.of(settings, services.memory().limits());
         this.loops = new MultiThreadIoEventLoopGroup(
                 settings.eventLoops(), new DefaultThreadFactory("akkord-kafka", true), transport.handlers());
     }
@@ -140,7 +147,10 @@ public final class Listener {
             return;
         }
         Admission admission = new Admission(limits, address, security.secret().isPresent());
-        if (closing || !admission.enter()) {
+        MemoryAccount account = services.memory().open(Pool.KAFKA_CONNECTIONS);
+        channel.closeFuture().addListener(ended -> account.close());
+        long heapBytes = tls == null ? PLAIN_CONNECTION_BYTES : ENCRYPTED_CONNECTION_BYTES;
+        if (closing || !admission.enter(account.tryReserve(heapBytes))) {
             LOG.info("refusing a Kafka connection of {}: {} connections are open", address, limits.total());
             channel.close();
             return;
@@ -148,6 +158,10 @@ public final class Listener {
         FrameAllocator allocator = new FrameAllocator();
         Login login = login(channel, address, security, admission);
         Connection connection = new Connection(settings.connection(), services, memory, channel, allocator, login);
+        admission.onNode(() -> {
+            account.set(heapBytes);
+            connection.servesNode();
+        });
         connection.mute(delayNanos.getAsLong());
         connections.add(connection);
         channel.closeFuture().addListener(ended -> {
@@ -167,7 +181,7 @@ public final class Listener {
                 : pendingLogins.enter(channel, address, security.bounds());
         return new Login(security, address, channel.eventLoop(), caller -> {
             cameIn.run();
-            if (caller.node()) admission.leave();
+            if (caller.node()) admission.leaveAsNode();
         });
     }
 

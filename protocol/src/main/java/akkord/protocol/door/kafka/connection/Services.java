@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.connection;
 
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.quota.QuotaLedger;
 import java.util.concurrent.Executor;
 
@@ -8,9 +9,15 @@ import java.util.concurrent.Executor;
  *
  * @param workers for requests that may block; rejects when too many wait
  */
-public record Services(RequestKinds kinds, Executor workers, Page page, TransferCounters counters, QuotaLedger quotas) {
-    /** Without quotas. */
+public record Services(
+        RequestKinds kinds,
+        Executor workers,
+        Page page,
+        TransferCounters counters,
+        QuotaLedger quotas,
+        MemoryBudget memory) {
+    /** Without quotas and without a limit on memory. */
     public Services(RequestKinds kinds, Executor workers, Page page, TransferCounters counters) {
-        this(kinds, workers, page, counters, QuotaLedger.NONE);
+        this(kinds, workers, page, counters, QuotaLedger.NONE, MemoryBudget.unlimited());
     }
 }

@@ -9,7 +9,7 @@ import akkord.protocol.partition.PartitionCommand.Diverged;
 import akkord.protocol.partition.PartitionCommand.FollowFailed;
 import akkord.protocol.partition.PartitionCommand.OutOfRange;
 import akkord.protocol.partition.PartitionCommand.ReplicaRecords;
-import io.netty.buffer.ByteBuf;
+import io.netty.util.ReferenceCounted;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,7 +27,7 @@ final class AnswerDelivery {
     private AnswerDelivery() {}
 
     /** Records stay in {@code frame}, which is kept until the follower has written them. */
-    static FollowedPartition.Stage deliver(FollowedPartition follower, PartitionData data, ByteBuf frame) {
+    static FollowedPartition.Stage deliver(FollowedPartition follower, PartitionData data, ReferenceCounted frame) {
         FetchPosition asked = follower.position();
         if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
             follower.replica().tell(new OutOfRange(asked, Math.max(0, data.logStartOffset())));
@@ -49,7 +49,7 @@ final class AnswerDelivery {
         return empty ? FollowedPartition.Stage.ASKED : FollowedPartition.Stage.GIVEN;
     }
 
-    private static BatchBytes batches(PartitionData data, ByteBuf frame) {
+    private static BatchBytes batches(PartitionData data, ReferenceCounted frame) {
         if (!(data.records() instanceof MemoryRecords records) || records.sizeInBytes() == 0) return NOTHING;
         frame.retain();
         return new BatchBytes(records.buffer(), frame::release);

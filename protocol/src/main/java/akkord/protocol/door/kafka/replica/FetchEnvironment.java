@@ -6,6 +6,7 @@ import akkord.protocol.door.kafka.peer.PeerAddress;
 import akkord.protocol.door.kafka.peer.PeerChannel;
 import akkord.protocol.door.kafka.peer.PeerRequests;
 import akkord.protocol.door.kafka.peer.PeerSecurity;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -35,9 +36,16 @@ final class FetchEnvironment {
     private final int nodeId;
     private final MetadataCache metadata;
     private final PeerSecurity security;
+    private final MemoryBudget memory;
 
     FetchEnvironment(
-            ReplicaFetchSettings settings, EventLoop loop, int nodeId, MetadataCache metadata, PeerSecurity security) {
+            ReplicaFetchSettings settings,
+            EventLoop loop,
+            int nodeId,
+            MetadataCache metadata,
+            PeerSecurity security,
+            MemoryBudget memory) {
+        this.memory = memory;
         this.security = security;
         this.settings = settings;
         this.loop = loop;
@@ -49,6 +57,10 @@ final class FetchEnvironment {
 
     ReplicaFetchSettings settings() {
         return settings;
+    }
+
+    MemoryBudget memory() {
+        return memory;
     }
 
     FollowerThrottle throttle() {

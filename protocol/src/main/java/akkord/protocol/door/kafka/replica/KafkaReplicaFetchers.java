@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.kafka.peer.PeerSecurity;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.partition.FetchPosition;
@@ -44,18 +45,23 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
 
     /** @param metadata tells where the leaders' nodes are, and the epoch of this node */
     public KafkaReplicaFetchers(ReplicaFetchSettings settings, int nodeId, MetadataCache metadata) {
-        this(settings, nodeId, metadata, ListenerSecurity.OPEN);
+        this(settings, nodeId, metadata, ListenerSecurity.OPEN, MemoryBudget.unlimited());
     }
 
     /** @param interBroker this node's listener for followers; those of the others are taken to be like it */
     public KafkaReplicaFetchers(
-            ReplicaFetchSettings settings, int nodeId, MetadataCache metadata, ListenerSecurity interBroker) {
+            ReplicaFetchSettings settings,
+            int nodeId,
+            MetadataCache metadata,
+            ListenerSecurity interBroker,
+            MemoryBudget memory) {
         this.group = new MultiThreadIoEventLoopGroup(
                 1,
                 new DefaultThreadFactory("akkord-replica", true),
                 settings.transport().handlers());
         this.loop = group.next();
-        this.environment = new FetchEnvironment(settings, loop, nodeId, metadata, new PeerSecurity(interBroker));
+        this.environment =
+                new FetchEnvironment(settings, loop, nodeId, metadata, new PeerSecurity(interBroker), memory);
     }
 
     @Override

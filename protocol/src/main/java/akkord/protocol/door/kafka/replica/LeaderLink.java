@@ -5,6 +5,7 @@ import akkord.protocol.door.kafka.peer.PeerChannel;
 import akkord.protocol.door.kafka.replica.FollowedPartition.Stage;
 import akkord.protocol.metadata.NodeImage;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.ReferenceCounted;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -164,7 +165,8 @@ final class LeaderLink implements PeerChannel.Listener {
         if (!second && !busy.isEmpty() && gather()) return;
         stopGathering();
         List<FollowedPartition> asked = takeToAsk();
-        open.send(session.next(asked, nodeEpoch));
+        open.send(session.next(asked, nodeEpoch)
+                .setMaxBytes(HeldResponse.bytesToAsk(environment.memory(), settings.answerBytesMax())));
         sentCount++;
         for (FollowedPartition follower : asked) follower.askedIn(sentCount);
         sentNanos.add(System.nanoTime());
@@ -209,8 +211,13 @@ final class LeaderLink implements PeerChannel.Listener {
         }
         failures = 0;
         session.opened(answer.sessionId());
-        for (FetchableTopicResponse topic : answer.responses())
-            for (PartitionData data : topic.partitions()) deliver(topic.topicId(), data, frame);
+        ReferenceCounted held = HeldResponse.retain(frame, environment.memory());
+        try {
+            for (FetchableTopicResponse topic : answer.responses())
+                for (PartitionData data : topic.partitions()) deliver(topic.topicId(), data, held);
+        } finally {
+            held.release();
+        }
         sendSoon();
     }
 
@@ -223,7 +230,7 @@ final class LeaderLink implements PeerChannel.Listener {
     }
 
     /** What goes on from elsewhere by now, which this answer's request has not told yet, has not asked for this. */
-    private void deliver(Uuid topic, PartitionData data, ByteBuf frame) {
+    private void deliver(Uuid topic, PartitionData data, ReferenceCounted frame) {
         FollowedPartition.Key key = new FollowedPartition.Key(
                 new TopicId(topic.getMostSignificantBits(), topic.getLeastSignificantBits()), data.partitionIndex());
         FollowedPartition follower = followed.get(key);

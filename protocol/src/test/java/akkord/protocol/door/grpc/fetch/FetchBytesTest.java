@@ -2,6 +2,7 @@ package akkord.protocol.door.grpc.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -11,7 +12,7 @@ class FetchBytesTest {
 
     private static final int LEAST = 10;
 
-    private final FetchBytes bytes = new FetchBytes(1_000, LEAST);
+    private final FetchBytes bytes = new FetchBytes(1_000, LEAST, MemoryBudget.unlimited());
 
     @Test
     void eachGetsWhatItAsksForUpToHalfOfWhatIsLeftAndNeverLessThanTheLeast() {

@@ -1,0 +1,57 @@
+package akkord.protocol.door.grpc;
+
+import akka.util.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap that a message takes until it is answered, without decoding it: an element may be two bytes on the wire. */
+final class MessageWeight {
+
+    /** A record's objects, its place in the batch, and its position in the response. */
+    static final long ELEMENT_BYTES = 200;
+
+    /** As decoded values, and as a batch. */
+    private static final long COPIES = 2;
+
+    private static final int DEPTH_MAX = 16;
+
+    private long elements;
+
+    private MessageWeight() {}
+
+    /** Nested messages, repeated values and unknown fields. Of a malformed message, those before the fault. */
+    static long elements(ByteString message, @Nullable Descriptor type) {
+        MessageWeight weight = new MessageWeight();
+        try {
+            weight.count(CodedInputStream.newInstance(message.iterator().asInputStream(), 256), type, 0);
+        } catch (IOException malformed) {
+            // The service's parser stops at the same place, and tells the client.
+        }
+        return weight.elements;
+    }
+
+    static long of(int messageBytes, long elements) {
+        return COPIES * messageBytes + ELEMENT_BYTES * elements;
+    }
+
+    private void count(CodedInputStream in, @Nullable Descriptor type, int depth) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            FieldDescriptor field = type == null ? null : type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            int wireType = WireFormat.getTagWireType(tag);
+            boolean isMessage = field != null && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+            if (field == null || field.isRepeated() || isMessage) elements++;
+            if (field != null && isMessage && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED && depth < DEPTH_MAX) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                count(in, field.getMessageType(), depth + 1);
+                in.popLimit(outer);
+            } else if (wireType != WireFormat.WIRETYPE_START_GROUP && wireType != WireFormat.WIRETYPE_END_GROUP) {
+                // A group has no length, so its fields are counted as they follow.
+                in.skipField(tag);
+            }
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package akkord.protocol.door.kafka.connection;
+
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection's part of the node's memory budget. Counts move in steps, so a connection with little under way never takes the
+ * budget's lock. Another node's connection is counted, but never waits and is never evicted. Event loop only.
+ */
+final class ConnectionMemory {
+
+    private static final long STEP_BYTES = 64 << 10;
+
+    /** An element of a request, and the matching element of its response. */
+    private static final long ELEMENT_BYTES = 128;
+
+    /** A request with fewer elements is counted, but never refused. */
+    private static final int REFUSED_ELEMENTS_MIN = 2048;
+
+    /** A node's request waits like a client's beyond this size; a follower's fetch is smaller. */
+    private static final long NODE_REQUEST_BYTES_MAX = 1 << 20;
+
+    private final MemoryBudget budget;
+    private final PartialRequests.Share partial;
+    private final Runnable scheduleDrain;
+    private final MemoryAccount receiving;
+    private final MemoryAccount inFlight;
+    private final MemoryAccount decoded;
+    /** Holds nothing for long: its place in the queue is the connection's turn to read more of a large request. */
+    private final MemoryAccount turn;
+
+    private @Nullable CompletableFuture<Long> nextTurn;
+    private long receivingBytes;
+    private long inFlightBytes;
+    private long decodedBytes;
+    private long sentBytesSeen;
+    private boolean awaitsClient;
+    private boolean isPaused;
+    private boolean isOfNode;
+
+    /** @param scheduleDrain and {@code onEvicted} may be run by any thread */
+    ConnectionMemory(MemoryBudget budget, PartialRequests.Share partial, Runnable scheduleDrain, Runnable onEvicted) {
+        this.budget = budget;
+        this.partial = partial;
+        this.scheduleDrain = scheduleDrain;
+        receiving = budget.open(Pool.KAFKA_RECEIVING);
+        inFlight = budget.open(Pool.KAFKA_IN_FLIGHT, onEvicted);
+        decoded = budget.open(Pool.KAFKA_DECODED, onEvicted);
+        turn = budget.open(Pool.KAFKA_IN_FLIGHT);
+    }
+
+    void servesNode() {
+        isOfNode = true;
+    }
+
+    /** Whether the buffer of an incomplete request may grow. If not, a drain is scheduled when it is worth asking again. */
+    boolean growRequest(int bytes) {
+        boolean isExempt = isOfNode && receivingBytes + bytes <= NODE_REQUEST_BYTES_MAX;
+        if (!isExempt && !(hasTurn(bytes) && partial.take(bytes))) return false;
+        receivingBytes += bytes;
+        receiving.add(bytes);
+        return true;
+    }
+
+    /** Incomplete requests have their own bound. They wait here while complete ones and responses fill the budget. */
+    private boolean hasTurn(int bytes) {
+        if (nextTurn == null) {
+            if (budget.available(Pool.KAFKA_IN_FLIGHT) >= bytes) return true;
+            nextTurn = turn.reserve(bytes);
+            nextTurn.thenRun(scheduleDrain);
+        }
+        return endTurn();
+    }
+
+    /** Ends the turn if it has come, so that the next connection gets one. False if it has not. */
+    boolean endTurn() {
+        if (nextTurn == null || !nextTurn.isDone()) return false;
+        nextTurn = null;
+        turn.set(0);
+        return true;
+    }
+
+    void requestComplete() {
+        partial.giveBack();
+        receiving.release(receivingBytes);
+        receivingBytes = 0;
+    }
+
+    /** False if a request with so many elements must be refused. */
+    boolean admitsElements(int elements) {
+        if (elements < REFUSED_ELEMENTS_MIN || isOfNode) return true;
+        if (!decoded.tryReserve(elements * ELEMENT_BYTES)) return false;
+        decodedBytes += elements * ELEMENT_BYTES;
+        return true;
+    }
+
+    /** Counts what the calls hold now. */
+    void update(CallQueue calls) {
+        long direct = calls.heldBytes() / STEP_BYTES * STEP_BYTES;
+        long heap = calls.heldElements() * ELEMENT_BYTES / STEP_BYTES * STEP_BYTES;
+        if ((direct | heap | inFlightBytes | decodedBytes) == 0) return;
+        if (direct != inFlightBytes) inFlight.set(direct);
+        if (heap != decodedBytes) decoded.set(heap);
+        inFlightBytes = direct;
+        decodedBytes = heap;
+        if (isOfNode) return;
+        isPaused = (direct > 0 && budget.available(Pool.KAFKA_IN_FLIGHT) == 0)
+                || (heap > 0 && budget.available(Pool.KAFKA_DECODED) == 0);
+        if (awaitsClient) {
+            inFlight.clientTransferred(calls.sentBytes() - sentBytesSeen);
+            decoded.clientTransferred(calls.sentBytes() - sentBytesSeen);
+        }
+        sentBytesSeen = calls.sentBytes();
+        awaitsClient = (direct | heap) != 0 && calls.awaitsClient();
+        if (awaitsClient) {
+            inFlight.awaitClient();
+            decoded.awaitClient();
+        }
+    }
+
+    /** The budget is used up: the connection finishes its own requests before it reads more. */
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    void close() {
+        turn.close();
+        receiving.close();
+        inFlight.close();
+        decoded.close();
+    }
+}

@@ -1,0 +1,76 @@
+package akkord.protocol.memory;
+
+import akka.actor.typed.Extension;
+import akkord.protocol.memory.core.MemoryLedger;
+import akkord.protocol.memory.core.MemoryLimits;
+import akkord.protocol.memory.core.Pool;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/** A node's {@link MemoryLedger} behind a lock. {@link NodeMemory} has the node's instance. Any thread. */
+public final class MemoryBudget implements Extension {
+
+    /** Guarded by its own monitor, which is never held while other code is called. */
+    final MemoryLedger<MemoryAccount> ledger;
+
+    final Executor executor;
+    final LongSupplier nanoTime;
+    private final MemoryLimits limits;
+
+    /** @param executor continues the requests that have waited */
+    public MemoryBudget(MemoryLimits limits, Executor executor, LongSupplier nanoTime) {
+        this.limits = limits;
+        this.ledger = new MemoryLedger<>(limits);
+        this.executor = executor;
+        this.nanoTime = nanoTime;
+    }
+
+    /** For a door that runs without a node. */
+    public static MemoryBudget unlimited() {
+        long plenty = Long.MAX_VALUE / 4;
+        return new MemoryBudget(new MemoryLimits(plenty, plenty, plenty, 1), Runnable::run, System::nanoTime);
+    }
+
+    /** An account that is never evicted. It costs nothing while it holds nothing. */
+    public MemoryAccount open(Pool pool) {
+        return open(pool, () -> {});
+    }
+
+    /** @param onEvicted disconnects the stalled client and drops what the account counted; must not block */
+    public MemoryAccount open(Pool pool, Runnable onEvicted) {
+        return new MemoryAccount(this, pool, onEvicted);
+    }
+
+    public MemoryLimits limits() {
+        return limits;
+    }
+
+    /** Bytes that a large request could get now. For readers that can ask for less. */
+    public long available(Pool pool) {
+        synchronized (ledger) {
+            return ledger.available(pool);
+        }
+    }
+
+    public long held(Pool pool) {
+        synchronized (ledger) {
+            return ledger.held(pool);
+        }
+    }
+
+    public List<MemoryLedger.Usage> usage() {
+        synchronized (ledger) {
+            return ledger.usage();
+        }
+    }
+
+    /** Disconnects stalled clients if others wait for memory or were refused since the last call. */
+    public void evictStalled() {
+        List<MemoryAccount> victims;
+        synchronized (ledger) {
+            victims = ledger.evictions(nanoTime.getAsLong());
+        }
+        victims.forEach(MemoryAccount::evict);
+    }
+}

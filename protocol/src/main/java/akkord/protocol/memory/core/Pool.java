@@ -1,0 +1,50 @@
+package akkord.protocol.memory.core;
+
+/**
+ * What memory is held for. Each pool has a maximum, in sixteenths of its area's capacity; the maximums overlap.
+ *
+ * <p>To rule out deadlock, a holder waits only for a pool that is declared after the pools in which it holds memory. The one
+ * exception is a stream that waits for {@link #IN_FLIGHT} while its earlier requests finish.
+ */
+public enum Pool {
+    /** Open connections of the gRPC port, with their HTTP/2 and TLS state. */
+    HTTP_CONNECTIONS(Area.HEAP, 10),
+    /** Open connections of the Kafka port. */
+    KAFKA_CONNECTIONS(Area.HEAP, 8),
+    /** The fixed cost of open calls and streams. */
+    CALLS(Area.HEAP, 6),
+    /** Request data that HTTP/2 has received and the call has not read. */
+    HTTP2_BUFFERS(Area.HEAP, 8),
+    /** Messages and bodies that are arriving, or wait to be decoded. */
+    RECEIVING(Area.HEAP, 6),
+    /** Decoded requests, fetched records, query results and unsent responses. */
+    IN_FLIGHT(Area.HEAP, 16),
+    /** Records that were read ahead for HTTP's streams, sockets and consumers. */
+    HTTP_RECORDS(Area.HEAP, 4),
+    /** The objects of decoded Kafka requests. */
+    KAFKA_DECODED(Area.HEAP, 8),
+    /** Batches that other nodes have forwarded. Never waits for clients of this node. */
+    FORWARDED(Area.HEAP, 4),
+    /** Kafka requests that are arriving. */
+    KAFKA_RECEIVING(Area.DIRECT, 8),
+    /** Complete Kafka requests and unsent responses. */
+    KAFKA_IN_FLIGHT(Area.DIRECT, 16),
+    /** Fetch responses that this node's followers have not written yet. Never waits for clients. */
+    REPLICATION(Area.DIRECT, 6);
+
+    private final Area area;
+    private final int sixteenthsMax;
+
+    Pool(Area area, int sixteenthsMax) {
+        this.area = area;
+        this.sixteenthsMax = sixteenthsMax;
+    }
+
+    public Area area() {
+        return area;
+    }
+
+    int sixteenthsMax() {
+        return sixteenthsMax;
+    }
+}
