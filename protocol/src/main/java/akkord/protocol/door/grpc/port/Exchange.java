@@ -14,7 +14,6 @@ import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +28,8 @@ public final class Exchange {
     /** A call's stream stages, its headers, a small request, and the two frames that HTTP/2 buffers for it. */
     private static final long CALL_BYTES = 32 << 10;
 
-    /** HTTP/2 takes a smaller response at once, whether or not the client reads. */
+    /** A smaller response is covered by the cost of its call. */
     private static final int UNCOUNTED_RESPONSE_BYTES_MAX = 32 << 10;
-
-    /** Akka HTTP never runs the response of a reset stream, and a reset may be seen before its request has arrived here. */
-    private static final long START_WITHIN_SECONDS = 60;
 
     private static final int HTTP2_PIECE_BYTES = 64 << 10;
 
@@ -42,6 +38,7 @@ public final class Exchange {
 
     private final PortConnection connection;
     private final int streamId;
+    private final CompletableFuture<Void> streamClosed;
     private final MemoryAccount call;
     private final MemoryAccount receiving;
     private final MemoryAccount inFlight;
@@ -54,11 +51,15 @@ public final class Exchange {
     private volatile boolean hasResponse;
     private volatile boolean isCancelled;
 
-    /** @param streamId 0 in HTTP/1.1 */
-    Exchange(PortConnection connection, int streamId, MemoryBudget memory) {
+    /**
+     * @param streamId 0 in HTTP/1.1
+     * @param streamClosed see {@link Http2Streams#closed}; complete in HTTP/1.1
+     */
+    Exchange(PortConnection connection, int streamId, CompletableFuture<Void> streamClosed, MemoryBudget memory) {
         this.connection = connection;
         this.streamId = streamId;
-        call = memory.open(Pool.CALLS);
+        this.streamClosed = streamClosed;
+        call = memory.open(Pool.CALLS, this::disconnect);
         receiving = memory.open(Pool.RECEIVING, this::disconnect);
         inFlight = memory.open(Pool.IN_FLIGHT, this::dropResponse);
     }
@@ -154,10 +155,12 @@ public final class Exchange {
             return HttpResponse.create().withStatus(503);
         }
         inFlight.set(bytes);
+        inFlight.awaitClient();
         unstartedBody.set(whole.getData());
         Source<ChunkStreamPart, NotUsed> body = Source.lazySingle(() -> {
             ByteString data = unstartedBody.getAndSet(null);
             if (data == null) throw MemoryAccount.refusal();
+            inFlight.clientTransferred(0);
             inFlight.set(0);
             return ChunkStreamPart.create(data);
         });
@@ -166,9 +169,6 @@ public final class Exchange {
     }
 
     private Source<ChunkStreamPart, ?> counted(Source<ChunkStreamPart, ?> body) {
-        started.copy().orTimeout(START_WITHIN_SECONDS, TimeUnit.SECONDS).whenComplete((abort, late) -> {
-            if (late != null) end();
-        });
         return body.via(new CountedBody(this, streamId > 0 ? HTTP2_PIECE_BYTES : HTTP1_PIECE_BYTES));
     }
 
@@ -200,7 +200,7 @@ public final class Exchange {
         else disconnect();
     }
 
-    /** The connection has ended or the stream was reset. A request that is being handled keeps its memory until it has finished. */
+    /** The connection or the HTTP/2 stream has ended. A request that is being handled keeps its memory until it has finished. */
     void cancelled() {
         isCancelled = true;
         receiving.close();
@@ -211,7 +211,9 @@ public final class Exchange {
         unstartedBody.set(null);
         receiving.close();
         inFlight.close();
-        call.close();
+        // HTTP/2 may still hold the end of the response.
+        if (!streamClosed.isDone()) call.awaitClient();
+        streamClosed.thenRun(call::close);
         connection.remove(this);
     }
 }

@@ -15,7 +15,7 @@ final class FirstStream {
      */
     private static final ByteString OPENING = ByteString.fromInts(0, 0, 3, 1, 5, 0, 0, 0, ID, 0x82, 0x86, 0x84);
 
-    private int prefaceBytesLeft = HeaderBlockBound.PREFACE_BYTES;
+    private int prefaceBytesLeft = FrameHeads.PREFACE_BYTES;
 
     /** Takes all that the client sends. Not before the preface: curl gives up if much arrives together with the status 101. */
     ByteString openedBehindPreface(ByteString chunk) {

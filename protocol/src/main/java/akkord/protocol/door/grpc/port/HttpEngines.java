@@ -24,6 +24,7 @@ import akka.http.scaladsl.model.HttpResponse;
 import akka.http.scaladsl.model.http2.Http2SettingsHeader;
 import akka.http.scaladsl.settings.ServerSettings;
 import akka.stream.Attributes;
+import akka.stream.TLSProtocol.SendBytes;
 import akka.stream.TLSProtocol.SessionBytes;
 import akka.stream.TLSProtocol.SslTlsInbound;
 import akka.stream.TLSProtocol.SslTlsOutbound;
@@ -79,17 +80,24 @@ final class HttpEngines {
      * Serves one connection in the protocol that its first bytes are of, or in HTTP/2 from an {@link UpgradeOffer} on.
      *
      * @param frames sees all that a client of HTTP/2 sends, before the engine does
+     * @param streams is told all that is sent to a client of HTTP/2
      */
     Flow<SslTlsInbound, SslTlsOutbound, CompletionStage<Done>> serve(
-            Function<HttpRequest, CompletionStage<HttpResponse>> handler, Predicate<ByteString> frames) {
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler,
+            Predicate<ByteString> frames,
+            Http2Streams streams) {
         var old = Flow.<HttpRequest>create()
-                .mapAsync(settings.pipeliningLimit(), request -> answerOrUpgrade(request, handler, frames))
+                .mapAsync(settings.pipeliningLimit(), request -> answerOrUpgrade(request, handler, frames, streams))
                 .joinMat(http1, Keep.<NotUsed, ServerTerminator>right());
         var framed = Flow.<SslTlsInbound>create()
                 .filter(inbound -> !(inbound instanceof SessionBytes some) || frames.test(some.bytes()))
                 .viaMat(
                         streams(handler).joinMat(http2, Keep.<NotUsed, ServerTerminator>right()),
-                        Keep.<NotUsed, ServerTerminator>right());
+                        Keep.<NotUsed, ServerTerminator>right())
+                .map(outbound -> {
+                    if (outbound instanceof SendBytes some) streams.sent(some.bytes());
+                    return outbound;
+                });
         return new Flow<>(ProtocolSwitch.apply(HttpEngines::protocol, old.asScala(), framed.asScala()))
                 .watchTermination((chosen, ended) -> {
                     FutureConverters.asJava(chosen).thenAccept(connection -> remember(connection, ended));
@@ -109,7 +117,8 @@ final class HttpEngines {
     private CompletionStage<HttpResponse> answerOrUpgrade(
             HttpRequest request,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler,
-            Predicate<ByteString> frames) {
+            Predicate<ByteString> frames,
+            Http2Streams streams) {
         Optional<Seq<Setting>> offered = UpgradeOffer.accepted(request, port.upgradeBodyBytesMax())
                 .map(header -> Http2SettingsHeader.parse(header, system.log()))
                 .filter(Try::isSuccess)
@@ -117,7 +126,7 @@ final class HttpEngines {
         if (encrypted || offered.isEmpty()) return handler.apply(request);
         return request.toStrict(port.handshakeTimeout().toMillis(), system).handle((whole, broken) -> (HttpResponse)
                 (broken == null
-                        ? switchTo(upgraded((HttpRequest) whole, offered.get(), handler, frames))
+                        ? switchTo(upgraded((HttpRequest) whole, offered.get(), handler, frames, streams))
                         : akka.http.javadsl.model.HttpResponse.create().withStatus(StatusCodes.BAD_REQUEST)));
     }
 
@@ -135,8 +144,10 @@ final class HttpEngines {
             HttpRequest offer,
             Seq<Setting> ofClient,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler,
-            Predicate<ByteString> frames) {
+            Predicate<ByteString> frames,
+            Http2Streams streams) {
         FirstStream first = new FirstStream();
+        streams.openFirstStream();
         HttpRequest offered = (HttpRequest)
                 offer.withProtocol(HttpProtocols.HTTP$div2$u002E0()).addAttribute(Http2.streamId(), FirstStream.ID);
         var engine = Flow.<HttpRequest>create()
@@ -148,6 +159,10 @@ final class HttpEngines {
                 .filter(frames::test)
                 .map(first::openedBehindPreface)
                 .viaMat(engine, Keep.<NotUsed, ServerTerminator>right())
+                .map(bytes -> {
+                    streams.sent(bytes);
+                    return bytes;
+                })
                 .watchTermination((connection, ended) -> {
                     remember(connection, ended);
                     return ended;

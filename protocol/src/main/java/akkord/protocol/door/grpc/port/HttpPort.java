@@ -161,7 +161,8 @@ public final class HttpPort {
                                 connection,
                                 ((HttpRequest) request).addAttribute(AttributeKeys.remoteAddress, remote),
                                 handler),
-                        frames(connection))
+                        frames(connection),
+                        connection.streams())
                 .join(tls)
                 .join(engines.idleTimeout(socket.remoteAddress()).join(network))
                 .addAttributes(engines.attributes())
@@ -224,19 +225,12 @@ public final class HttpPort {
     }
 
     private Predicate<ByteString> frames(PortConnection connection) {
-        HeaderBlockBound bound = new HeaderBlockBound(settings.headerBlockBytesMax(), new HeaderBlockBound.Streams() {
-            @Override
-            public void data(int streamId, int bytes) {
-                connection.buffers().received(streamId, bytes);
-            }
-
-            @Override
-            public void reset(int streamId) {
-                connection.reset(streamId);
-            }
-        });
+        HeaderBlockBound bound = new HeaderBlockBound(settings.headerBlockBytesMax());
         return bytes -> {
-            if (bound.admits(bytes)) return true;
+            if (bound.admits(bytes)) {
+                connection.streams().received(bytes);
+                return true;
+            }
             connection.close("it sent a header block or control frame of more than " + settings.headerBlockBytesMax()
                     + " bytes");
             return false;

@@ -60,6 +60,7 @@ public final class PortConnection {
     private final Executor executor;
     private final MemoryAccount account;
     private final StreamBuffers buffers;
+    private final Http2Streams streams;
     private final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> kept = new CompletableFuture<>();
 
@@ -76,6 +77,7 @@ public final class PortConnection {
         this.memory = memory;
         account = memory.open(Pool.HTTP_CONNECTIONS);
         buffers = new StreamBuffers(memory);
+        streams = new Http2Streams(buffers);
     }
 
     public static PortConnection of(HttpRequest request) {
@@ -120,6 +122,7 @@ public final class PortConnection {
         ended = true;
         account.close();
         buffers.close();
+        streams.closeAll();
         exchanges.forEach(Exchange::cancelled);
     }
 
@@ -156,8 +159,10 @@ public final class PortConnection {
 
     /** @param streamId 0 in HTTP/1.1 */
     Exchange begin(int streamId) {
-        Exchange exchange = new Exchange(this, streamId, memory);
+        CompletableFuture<Void> closed = streams.closed(streamId);
+        Exchange exchange = new Exchange(this, streamId, closed, memory);
         exchanges.add(exchange);
+        if (streamId > 0) closed.thenRun(exchange::cancelled);
         if (ended) exchange.cancelled();
         return exchange;
     }
@@ -167,8 +172,8 @@ public final class PortConnection {
         buffers.forget(exchange.streamId());
     }
 
-    void reset(int streamId) {
-        for (Exchange exchange : exchanges) if (exchange.streamId() == streamId) exchange.cancelled();
+    Http2Streams streams() {
+        return streams;
     }
 
     StreamBuffers buffers() {

@@ -26,7 +26,7 @@ class HeaderBlockBoundTest {
         ByteString all =
                 Stream.of(frames).reduce(ByteString.fromArray(new byte[24]), (some, more) -> some.concat(more));
         for (int cut = 1; cut <= all.size(); cut++) {
-            HeaderBlockBound bound = new HeaderBlockBound(100, new HeaderBlockBound.Streams() {});
+            HeaderBlockBound bound = new HeaderBlockBound(100);
             boolean admitted = true;
             for (int at = 0; at < all.size(); at += cut) admitted = bound.admits(all.slice(at, at + cut));
             assertThat(admitted).as("in parts of %d", cut).isEqualTo(expected);

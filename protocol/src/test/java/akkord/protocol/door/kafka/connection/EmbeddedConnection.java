@@ -1,6 +1,8 @@
 package akkord.protocol.door.kafka.connection;
 
 import akkord.protocol.door.kafka.login.Login;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -53,9 +55,21 @@ public final class EmbeddedConnection implements AutoCloseable {
     }
 
     EmbeddedConnection(RequestKinds kinds, SharedMemory memory) {
+        this(kinds, memory, MemoryBudget.unlimited(), 1000);
+    }
+
+    EmbeddedConnection(RequestKinds kinds, SharedMemory memory, MemoryBudget budget, int elementsMax) {
         ConnectionSettings settings = new ConnectionSettings(
-                REQUEST_BYTES_MAX, 1000, UNDER_WAY_MAX, REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, 8192, NEVER, NEVER);
-        Services services = new Services(kinds, Runnable::run, new NoPage(), new TransferCounters());
+                REQUEST_BYTES_MAX,
+                elementsMax,
+                UNDER_WAY_MAX,
+                REQUEST_BYTES_MAX,
+                REQUEST_BYTES_MAX,
+                8192,
+                NEVER,
+                NEVER);
+        Services services =
+                new Services(kinds, Runnable::run, new NoPage(), new TransferCounters(), QuotaLedger.NONE, budget);
         channel.config().setWriteBufferWaterMark(UNSENT);
         Login login =
                 new Login(ListenerSecurity.OPEN, InetAddress.getLoopbackAddress(), channel.eventLoop(), caller -> {});
@@ -102,6 +116,10 @@ public final class EmbeddedConnection implements AutoCloseable {
     void endOfRead() {
         channel.pipeline().fireChannelReadComplete();
         runTasks();
+    }
+
+    void servesNode() {
+        connection.servesNode();
     }
 
     boolean isReadFrom() {

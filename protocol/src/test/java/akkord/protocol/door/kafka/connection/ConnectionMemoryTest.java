@@ -1,0 +1,120 @@
+package akkord.protocol.door.kafka.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.MemoryLimits;
+import akkord.protocol.memory.core.Pool;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Kafka connections that share a budget of 1 MiB. The test is their clock. */
+class ConnectionMemoryTest {
+
+    private static final int BUDGET_BYTES = 1 << 20;
+    private static final int STALLED_AFTER_NANOS = 1000;
+    private static final int VERSION = 1;
+
+    private long nowNanos;
+    private final MemoryBudget budget = new MemoryBudget(
+            new MemoryLimits(BUDGET_BYTES, BUDGET_BYTES, STALLED_AFTER_NANOS, 1), Runnable::run, () -> nowNanos);
+    private final Deque<Call> calls = new ArrayDeque<>();
+    private final RequestRow kind =
+            new RequestRow(ApiKeys.METADATA, 0, 13, RequestRow.Where.EVENT_LOOP, (call, request) -> calls.add(call));
+
+    @AfterEach
+    void closedConnectionsHoldNothing() {
+        assertThat(budget.usage()).allMatch(pool -> pool.heldBytes() == 0 && pool.waiting() == 0);
+    }
+
+    @Test
+    void aLargeRequestWaitsUntilTheClientWhoseUnreadResponseFillsTheBudgetIsEvicted() {
+        try (EmbeddedConnection stalled = connect();
+                EmbeddedConnection client = connect()) {
+            fillBudget(stalled);
+
+            ByteBuf rest = beginLargeRequest(client);
+            budget.evictStalled();
+            assertThat(client.isReadFrom()).isFalse();
+            assertThat(stalled.isOpen()).isTrue();
+
+            nowNanos += STALLED_AFTER_NANOS;
+            budget.evictStalled();
+            client.runTasks();
+            assertThat(stalled.isOpen()).isFalse();
+            assertThat(client.isReadFrom()).isTrue();
+            client.receive(rest);
+            assertThat(calls).hasSize(1);
+        }
+    }
+
+    @Test
+    void smallRequestsAndThoseOfNodesDoNotWait() {
+        try (EmbeddedConnection stalled = connect();
+                EmbeddedConnection client = connect();
+                EmbeddedConnection node = connect()) {
+            fillBudget(stalled);
+            node.servesNode();
+
+            client.receive(request(1, 10));
+            ByteBuf rest = beginLargeRequest(node);
+            assertThat(node.isReadFrom()).isTrue();
+            node.receive(rest);
+
+            assertThat(calls).hasSize(2);
+        }
+    }
+
+    @Test
+    void aRequestWithManyElementsGetsARetriableErrorWhileOthersFillTheHeap() {
+        try (EmbeddedConnection first = connect();
+                EmbeddedConnection second = connect()) {
+            first.receive(request(3000, 1));
+            second.receive(request(3000, 1));
+
+            assertThat(calls).hasSize(1);
+            assertThat(second.answer(ApiKeys.METADATA, VERSION, new MetadataResponseData())
+                            .topics())
+                    .isNotEmpty()
+                    .allMatch(topic -> topic.errorCode() == Errors.REQUEST_TIMED_OUT.code());
+        }
+    }
+
+    private EmbeddedConnection connect() {
+        return new EmbeddedConnection(key -> kind, EmbeddedConnection.sharedMemory(), budget, 10_000);
+    }
+
+    private void fillBudget(EmbeddedConnection stalled) {
+        stalled.stall();
+        stalled.receive(request(1, 10));
+        MetadataResponseData response = new MetadataResponseData();
+        for (int i = 0; i < 40; i++)
+            response.brokers().add(new MetadataResponseBroker().setNodeId(i).setHost("h".repeat(30_000)));
+        calls.remove().answer(response);
+        stalled.runTasks();
+        assertThat(budget.held(Pool.KAFKA_IN_FLIGHT)).isGreaterThan(BUDGET_BYTES);
+    }
+
+    /** Sends half of it, and returns the rest. */
+    private static ByteBuf beginLargeRequest(EmbeddedConnection client) {
+        ByteBuf request = request(5, 20_000);
+        client.receive(request.readBytes(50_000));
+        return request;
+    }
+
+    private static ByteBuf request(int topics, int nameBytes) {
+        MetadataRequestData request = new MetadataRequestData();
+        for (int i = 0; i < topics; i++)
+            request.topics().add(new MetadataRequestTopic().setName("t".repeat(nameBytes)));
+        return EmbeddedConnection.request(ApiKeys.METADATA, VERSION, 0, request);
+    }
+}
