@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Receives bodies of requests and messages of WebSockets, within bounds on each, on its time, and on all together, and counts them in the node's memory budget. Any thread. */
+/**
+ * Receives bodies of requests and messages of WebSockets, within bounds on each, on its time, and on all together. Counts them in
+ * the node's memory budget. Any thread.
+ */
 final class Bodies {
 
     /** For so long what was refused is still taken and dropped: many clients see no answer while they cannot send. */
@@ -37,7 +40,7 @@ final class Bodies {
     /** Half of what a record takes from decoding to its entry in the response; its JSON has two separators at least. */
     private static final long SEPARATOR_BYTES = 200;
 
-    /** Decoders refuse a body before it has more elements than these separators stand for. */
+    /** More separators add no objects: decoders refuse a body with more records, headers or tokens. */
     private static final int SEPARATORS_MAX = 200_000;
 
     private final MemoryBudget memory;
@@ -102,7 +105,7 @@ final class Bodies {
             records = memory.open(Pool.IN_FLIGHT, disconnect);
         }
 
-        /** Waits for the memory to decode and write the body's records, and to answer. Returns the bytes reserved in {@link #records}. */
+        /** Waits for the memory to write the body's records and to answer. Returns the bytes reserved in {@link #records}. */
         CompletableFuture<Long> reserveRecords(byte[] body) {
             return records.reserve(weight(body));
         }

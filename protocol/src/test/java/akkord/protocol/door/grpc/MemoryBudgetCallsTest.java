@@ -107,6 +107,23 @@ class MemoryBudgetCallsTest {
     }
 
     @Test
+    void aConnectionThatIsPausedForItsBuffersStillHearsTheWindowUpdatesThatItsResponsesNeed() throws Exception {
+        ProduceRequest request = empty("paused", 2000);
+        door.call(PRODUCE, request, PRODUCED);
+        try (MemoryAccount others = budget.open(Pool.HTTP2_BUFFERS)) {
+            others.add(budget.limits().max(Pool.HTTP2_BUFFERS) / 2);
+            var stream = start(
+                    channel(64 << 10), "akkord.v1.Producer/ProduceStream", request, PRODUCED, CallOptions.DEFAULT);
+            for (int sent = 1; sent < 100; sent++) stream.send(request);
+            DoorCalls.await(
+                    () -> budget.held(Pool.HTTP2_BUFFERS) > budget.limits().max(Pool.HTTP2_BUFFERS) / 2);
+
+            for (int i = 0; i < 200; i++)
+                assertThat(stream.next().getPositionsCount()).isEqualTo(2000);
+        }
+    }
+
+    @Test
     void callsWhoseSmallResponsesAreNotReadCountUntilTheyAreCancelled() {
         door.call(PRODUCE, DoorCalls.one("small", "v".repeat(20_000)), PRODUCED);
         FetchRequest request = DoorCalls.from("small", 0, DoorCalls.earliest());

@@ -87,6 +87,7 @@ final class CountedBody extends GraphStage<FlowShape<ChunkStreamPart, ChunkStrea
         }
 
         private void taken() {
+            exchange.setSending(false);
             if (heldBytes > 0) account.clientTransferred(lastPieceBytes);
             if (!unsent.isEmpty()) {
                 pushNextPiece();
@@ -106,6 +107,7 @@ final class CountedBody extends GraphStage<FlowShape<ChunkStreamPart, ChunkStrea
         }
 
         private void pushPiece(ChunkStreamPart piece) {
+            exchange.setSending(true);
             lastPieceBytes = piece.data().size();
             if (heldBytes > 0) account.awaitClient();
             push(out, piece);

@@ -49,6 +49,7 @@ public final class Exchange {
     private volatile Runnable onResponseMessage = () -> {};
     private volatile boolean isOfNode;
     private volatile boolean hasResponse;
+    private volatile boolean isSending;
     private volatile boolean isCancelled;
 
     /**
@@ -104,7 +105,7 @@ public final class Exchange {
         onResponseMessage = action;
     }
 
-    /** Counts what HTTP/2 buffers of a request that may be read slowly. The reader then reports {@link #read} and {@link #expectData}. */
+    /** Counts what HTTP/2 buffers of the request. Its reader must then call {@link #read} and {@link #expectData}. */
     public void countBuffers() {
         if (streamId > 0) connection.buffers().track(streamId);
     }
@@ -170,6 +171,15 @@ public final class Exchange {
 
     private Source<ChunkStreamPart, ?> counted(Source<ChunkStreamPart, ?> body) {
         return body.via(new CountedBody(this, streamId > 0 ? HTTP2_PIECE_BYTES : HTTP1_PIECE_BYTES));
+    }
+
+    /** Whether a part of the response waits for the connection to take it. */
+    boolean isSending() {
+        return isSending;
+    }
+
+    void setSending(boolean sending) {
+        isSending = sending;
     }
 
     void responseStarted(Runnable abort) {

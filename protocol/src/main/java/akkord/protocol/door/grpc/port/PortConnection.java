@@ -180,14 +180,23 @@ public final class PortConnection {
         return buffers;
     }
 
-    /** Holds back the socket's bytes while HTTP/2 has buffered more than the budget allows. */
+    /**
+     * Holds back the socket's bytes while HTTP/2 has buffered more than the budget allows. A response that waits for the client may
+     * need a window update that is behind these bytes, so such a connection is only slowed down.
+     */
     CompletionStage<ByteString> whenReadable(ByteString bytes) {
-        if (buffers.isOverdrawn())
+        if (buffers.isOverdrawn() && (buffers.holdsMuch() || isSending()))
             throw close("its unread requests do not fit this node's memory for clients (akkord.memory)");
         CompletableFuture<Void> changed = new CompletableFuture<>();
         if (ended || !buffers.mustPause(() -> changed.complete(null))) return CompletableFuture.completedFuture(bytes);
         return changed.completeOnTimeout(null, PAUSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .thenComposeAsync(again -> whenReadable(bytes), executor);
+                .thenComposeAsync(
+                        again -> isSending() ? CompletableFuture.completedFuture(bytes) : whenReadable(bytes),
+                        executor);
+    }
+
+    private boolean isSending() {
+        return exchanges.stream().anyMatch(Exchange::isSending);
     }
 
     CompletionStage<Void> whenAuthenticated() {

@@ -15,6 +15,8 @@ final class StreamBuffers {
     /** The count moves in steps of this size, so that a connection whose streams keep up never touches the budget. */
     private static final long STEP_BYTES = 64 << 10;
 
+    private static final long MUCH_BYTES = 1 << 20;
+
     /** Connections are paused when their buffers together take this part of the pool's maximum. */
     private static final int PAUSE_DIVISOR = 4;
 
@@ -86,6 +88,11 @@ final class StreamBuffers {
     /** Pausing has not been enough, and this connection holds a part of the excess. */
     boolean isOverdrawn() {
         return countedBytes > 0 && memory.held(Pool.HTTP2_BUFFERS) > poolBytesMax;
+    }
+
+    /** More than a stream that keeps up ever has buffered. */
+    boolean holdsMuch() {
+        return countedBytes >= MUCH_BYTES;
     }
 
     void close() {

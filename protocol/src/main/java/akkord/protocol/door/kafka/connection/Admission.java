@@ -99,7 +99,10 @@ final class Admission extends ChannelInboundHandlerAdapter {
     }
 
     private void refuse(ChannelHandlerContext context) {
-        LOG.info("refusing a Kafka connection of {}: {} connections are open", address, limits.total());
+        LOG.info(
+                "refusing a Kafka connection of {}: {} connections are open (max.connections, akkord.memory)",
+                address,
+                limits.total());
         context.channel().close();
     }
 

@@ -307,7 +307,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     /** Any thread. */
     private void evict() {
         LOG.info(
-                "closing the Kafka connection of {}: it has stalled while other clients wait for memory (akkord.memory.stalled-after)",
+                "closing the Kafka connection of {}: it has stalled while other clients wait for memory"
+                        + " (akkord.memory.stalled-after)",
                 channel.remoteAddress());
         giveUp();
     }
