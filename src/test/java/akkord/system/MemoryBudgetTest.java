@@ -83,7 +83,8 @@ class MemoryBudgetTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = RunningCluster.start(folder, 2, "-Dakkord.memory.stalled-after=1s");
+        cluster = RunningCluster.start(
+                folder, 2, "-Dakkord.memory.stalled-after=1s", "-Dakkord.memory.direct-size-max=100MiB");
         node = cluster.node(1);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.kafkaServer()))) {
             Map<Integer, List<Integer>> ledByEach = Map.of(0, List.of(1, 2), 1, List.of(2, 1));
