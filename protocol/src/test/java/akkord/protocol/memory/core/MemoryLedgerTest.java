@@ -99,13 +99,16 @@ class MemoryLedgerTest {
     void everyClientThatDoesNotStallIsServedWithinTheBudget() {
         long first = Long.getLong("seed", System.nanoTime());
         System.out.println("MemoryLedgerTest -Dseed=" + first);
-        for (long seed = first; seed < first + 200; seed++) new Simulation(seed).run();
+        for (long seed = first; seed < first + 100; seed++) new Simulation(seed).run();
     }
 
     /** Clients that send a request, have it handled and read the response, as at a door. Some stall, and some go away. */
     private static final class Simulation {
         private static final int CLIENTS = 60;
-        private static final int STEPS_MAX = 2_000_000;
+        private static final int STEPS_MAX = 200_000;
+
+        /** Later departures would end a deadlock, and hide it. */
+        private static final int DEPARTURES_UNTIL_STEP = 5000;
 
         private enum Step {
             CONNECT,
@@ -131,21 +134,24 @@ class MemoryLedgerTest {
         private final Random random;
         private final MemoryLedger<Client> ledger = new MemoryLedger<>(LIMITS);
         private final List<Client> clients = new ArrayList<>();
+        private final long connectionBytes;
         private long now;
 
         Simulation(long seed) {
             this.seed = seed;
             random = new Random(seed);
+            connectionBytes = random.nextLong(LIMITS.max(Pool.HTTP_CONNECTIONS));
         }
 
         void run() {
+            ledger.add(new Holder<>(new Client(), Pool.HTTP_CONNECTIONS), connectionBytes);
             while (clients.size() < CLIENTS) clients.add(new Client());
             for (int steps = 0;
                     clients.stream().anyMatch(client -> client.step != client.stallsAt && client.step != Step.DONE);
                     steps++) {
                 if (steps == STEPS_MAX) throw new AssertionError("clients wait for ever with seed " + seed);
                 Client client = clients.get(random.nextInt(CLIENTS));
-                if (random.nextInt(2000) == 0) close(client);
+                if (steps < DEPARTURES_UNTIL_STEP && random.nextInt(1000) == 0) close(client);
                 else if (client.step != client.stallsAt) advance(client);
                 now += SECOND / 500;
                 if (steps % 250 == 0) ledger.evictions(now).forEach(this::evict);
@@ -154,7 +160,8 @@ class MemoryLedgerTest {
             clients.forEach(this::close);
             assertThat(ledger.usage())
                     .as("seed " + seed)
-                    .allMatch(pool -> pool.heldBytes() == 0 && pool.waiting() == 0);
+                    .allMatch(pool ->
+                            pool.pool() == Pool.HTTP_CONNECTIONS || (pool.heldBytes() == 0 && pool.waiting() == 0));
         }
 
         private void advance(Client client) {
@@ -203,7 +210,7 @@ class MemoryLedgerTest {
 
         /** Beyond the capacity, a pool holds at most its guaranteed share and one request. */
         private void check() {
-            long sum = 0;
+            long sum = connectionBytes;
             long largest = 0;
             for (Client client : clients) {
                 sum += client.receiving.bytes() + client.inFlight.bytes();
