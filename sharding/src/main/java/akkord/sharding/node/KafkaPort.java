@@ -12,6 +12,7 @@ import akkord.protocol.door.kafka.KafkaDoorSettings;
 import akkord.protocol.door.kafka.handler.JournalQuorum;
 import akkord.protocol.door.kafka.handler.NodeLoggers;
 import akkord.protocol.group.GroupAccess;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
@@ -58,6 +59,7 @@ final class KafkaPort {
             boolean hasControllerRole,
             List<ListenerAddress> boundListeners,
             QuotaLedger quotas,
+            MemoryBudget memory,
             Supplier<JournalQuorum> journal)
             implements KafkaDoorContext {
 

@@ -26,6 +26,8 @@ import akkord.protocol.door.http.Route;
 import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.metadata.CatchUp;
+import akkord.protocol.memory.MemoryMetrics;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -255,6 +257,7 @@ final class NodeStart {
                                 settings.controllerRole(),
                                 listeners.bound(),
                                 quotas,
+                                NodeMemory.of(actors),
                                 control.quorum()::latest)),
                 BESIDE);
         steps.awaitJoined(joined);
@@ -297,7 +300,7 @@ final class NodeStart {
                 kafkaDoor.newMetrics(),
                 events.metrics(),
                 ofJournal,
-                new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, cache));
+                new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, cache), new MemoryMetrics(NodeMemory.of(actors)));
         NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", grpc.join().monitor().start(actors, reporters));
         return new Node(settings, addresses, data, actors);
     }

@@ -78,6 +78,7 @@ import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.share.DeadLetters;
 import java.util.ArrayList;
@@ -158,7 +159,7 @@ final class GrpcServices {
         rows.add(new ServiceRow<>(
                 Peers.description,
                 Peers.class,
-                new PeersService(produce, settings.produce()),
+                new PeersService(produce, settings.produce(), NodeMemory.of(system)),
                 PeersHandlerFactory::create));
         return new Services(
                 List.copyOf(rows),

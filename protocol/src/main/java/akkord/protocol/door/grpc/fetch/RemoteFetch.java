@@ -25,6 +25,9 @@ import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.memory.HeldUntilPulled;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.time.SteadyTime;
 import io.grpc.StatusRuntimeException;
@@ -40,8 +43,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads what other nodes lead from those nodes, and what this node leads here; a client sees one answer, one stream. */
 public final class RemoteFetch implements Fetch {
 
+    /** While one response waits for its client, the next is decoded and a third fills the stream's window. */
+    private static final int RESPONSES_HELD = 3;
+
     private final LeaderWatch watch;
     private final LocalLeaders led;
+    private final FetchSettings settings;
+    private final MemoryBudget memory;
     private final Fetch here;
     private final PeerClients<FetchClient> peers;
 
@@ -52,6 +60,8 @@ public final class RemoteFetch implements Fetch {
         ActorSystem<?> system = ports.system();
         this.watch = new LeaderWatch(metadata, led, system.executionContext());
         this.led = led;
+        this.settings = settings;
+        this.memory = NodeMemory.of(system);
         this.here = new LocalFetch(system, led, settings);
         // what the other one lets out is for it to bound: a client there is given the same
         this.peers = new PeerClients<>(
@@ -68,7 +78,12 @@ public final class RemoteFetch implements Fetch {
     }
 
     private Source<FetchResponse, NotUsed> stream(Part part) {
-        return whileItLeads(part, part.node().fetchStream(part.request()));
+        Source<FetchResponse, NotUsed> responses = part.node().fetchStream(part.request());
+        if (part.leader() == null) return responses;
+        return whileItLeads(
+                part,
+                responses.via(
+                        new HeldUntilPulled<FetchResponse>(response -> RESPONSES_HELD * FetchBytes.weight(response))));
     }
 
     /** If the leader is replaced before it answers, the request goes to the new leaders with the rest of its wait. */
@@ -271,8 +286,14 @@ public final class RemoteFetch implements Fetch {
         return parts;
     }
 
-    private static FetchRequest.Builder share(FetchRequest request, boolean isElsewhere) {
-        return request.toBuilder().clearPartitions().setOnlyHere(request.getOnlyHere() || isElsewhere);
+    private FetchRequest.Builder share(FetchRequest request, boolean isElsewhere) {
+        FetchRequest.Builder share =
+                request.toBuilder().clearPartitions().setOnlyHere(request.getOnlyHere() || isElsewhere);
+        if (!isElsewhere) return share;
+        // The leader sizes its response by its own budget, but the response is held here.
+        int asked = settings.bytesMax(request.getMaxBytes());
+        int affordable = FetchBytes.affordable(memory, asked, settings.bytesLeast());
+        return affordable < asked ? share.setMaxBytes(affordable) : share;
     }
 
     /** Empty: for this node. */

@@ -37,11 +37,13 @@ public final class ProduceRoutes {
 
     public List<Route> all() {
         return List.of(
-                post("/topics/{topic}", "Writes records to a topic").to(call -> write(call, records(call))),
-                post(
-                                "/topics/{topic}/partitions/{partition}",
-                                "Writes records to one partition, unless they name their own")
-                        .to(this::toPartition));
+                post("/topics/{topic}", "Writes records to a topic").to(admitted(call -> write(call, records(call)))),
+                post("/topics/{topic}/partitions/{partition}", "Writes records to one partition, unless they name their own")
+                        .to(admitted(this::toPartition)));
+    }
+
+    private static Route.Handler admitted(Route.Handler handler) {
+        return call -> call.memoryForRecords().thenCompose(reserved -> handler.handle(call));
     }
 
     private static Route.Builder post(String path, String summary) {
