@@ -2,7 +2,6 @@ package akkord.actors.partition;
 
 import akka.actor.typed.ActorRef;
 import akkord.protocol.metrics.TopicTraffic;
-import akkord.protocol.metrics.Traffic;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;

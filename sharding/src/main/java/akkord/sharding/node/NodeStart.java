@@ -25,9 +25,9 @@ import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.Route;
 import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.event.ClusterEvents;
-import akkord.protocol.metadata.CatchUp;
 import akkord.protocol.memory.MemoryMetrics;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metadata.CatchUp;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -300,7 +300,8 @@ final class NodeStart {
                 kafkaDoor.newMetrics(),
                 events.metrics(),
                 ofJournal,
-                new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, cache), new MemoryMetrics(NodeMemory.of(actors)));
+                new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, cache),
+                new MemoryMetrics(NodeMemory.of(actors)));
         NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", grpc.join().monitor().start(actors, reporters));
         return new Node(settings, addresses, data, actors);
     }

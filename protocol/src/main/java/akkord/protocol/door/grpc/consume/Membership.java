@@ -205,7 +205,8 @@ final class Membership {
             TopicId topic = topicsRead.get(partition.topic());
             // a deleted topic has no offsets, and its name may belong to a new topic by now
             if (topic != null && metadata.image().topicNames().containsKey(topic))
-                offsets.add(new OffsetToCommit(partition, topic, offset, NO_EPOCH, notes.getOrDefault(partition, ""), AS_SET));
+                offsets.add(new OffsetToCommit(
+                        partition, topic, offset, NO_EPOCH, notes.getOrDefault(partition, ""), AS_SET));
         });
         GroupRequest.CommitOffsets commit =
                 new GroupRequest.CommitOffsets(memberId, instanceId, inGeneration, offsets).numbered(commits.next());

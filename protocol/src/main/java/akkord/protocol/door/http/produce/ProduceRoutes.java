@@ -38,7 +38,9 @@ public final class ProduceRoutes {
     public List<Route> all() {
         return List.of(
                 post("/topics/{topic}", "Writes records to a topic").to(admitted(call -> write(call, records(call)))),
-                post("/topics/{topic}/partitions/{partition}", "Writes records to one partition, unless they name their own")
+                post(
+                                "/topics/{topic}/partitions/{partition}",
+                                "Writes records to one partition, unless they name their own")
                         .to(admitted(this::toPartition)));
     }
 
