@@ -118,7 +118,7 @@ class ShareKeeperTest {
         ActorRef<ShareCommand> former = keeper;
         keeper = started();
         acquire("b", 10);
-        assertThat(acknowledge("b", 0, 9, AckBatch.ACCEPT)).isNull();
+        assertThat(acknowledge("b", 0, 9, AckType.ACCEPT.id())).isNull();
         pausedMillis = 10_000;
         keeper = former;
         Acquired stale = acquire("c", 5);
