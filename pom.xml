@@ -12,9 +12,14 @@
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
 
-  <!-- Dependencies go one way: protocol, persistence, actors, sharding, client, packages; src/test sees all of them. -->
+  <!-- Dependencies go one way: from later modules to earlier ones; src/test sees all of them. -->
   <modules>
     <module>protocol</module>
+    <module>protocol/api</module>
+    <module>protocol/services</module>
+    <module>protocol/net</module>
+    <module>protocol/kafka</module>
+    <module>protocol/web</module>
     <module>persistence</module>
     <module>actors</module>
     <module>sharding</module>
@@ -104,6 +109,11 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-net</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-persistence</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-actors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-sharding</artifactId><version>${project.version}</version></dependency>
@@ -194,7 +204,7 @@
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>
-              <include>sharding/client/src/*/java/**/*.java</include>
+              <include>*/*/src/*/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
             </includes>
             <!-- also removes unused imports -->

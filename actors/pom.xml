@@ -12,5 +12,6 @@
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-actor-testkit-typed_${scala.binary}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-persistence-testkit_${scala.binary}</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

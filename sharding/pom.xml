@@ -11,6 +11,8 @@
 
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-actors</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-sharding-typed_${scala.binary}</artifactId></dependency>
     <!-- only to compile against: its own classes are for Java 5, which no class archive takes, so that each start would
          verify them anew (a tenth of its time); they are compiled below from the sources it publishes -->

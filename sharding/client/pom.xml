@@ -13,9 +13,13 @@
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <!-- the client logs through the JDK -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>test</scope></dependency>
-    <!-- the classes that it uses of these two are copied into its jar, so its users depend on neither -->
+    <!-- the classes that it uses of these three are copied into its jar, so its users depend on none of them -->
     <dependency>
       <groupId>akkord</groupId><artifactId>akkord-protocol</artifactId><optional>true</optional>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>akkord</groupId><artifactId>akkord-protocol-api</artifactId><optional>true</optional>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
@@ -89,6 +93,7 @@
               <!-- classes only: a node's logback.xml and reference.conf would change the program that has this jar -->
               <filters>
                 <filter><artifact>akkord:akkord-protocol</artifact><excludes><exclude>%regex[(?!.*class$).*]</exclude></excludes></filter>
+                <filter><artifact>akkord:akkord-protocol-api</artifact><excludes><exclude>%regex[(?!.*class$).*]</exclude></excludes></filter>
                 <filter><artifact>akkord:akkord-sharding</artifact><excludes><exclude>%regex[(?!.*class$).*]</exclude></excludes></filter>
               </filters>
             </configuration>

@@ -25,7 +25,7 @@
     <fileSet><directory>../target/rehearsed</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode></fileSet>
     <fileSet><directory>../client/target/lib</directory><outputDirectory>clients/java</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode></fileSet>
     <fileSet>
-      <directory>../../protocol/src/main/proto</directory><outputDirectory>clients/proto</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode>
+      <directory>../../protocol/api/src/main/proto</directory><outputDirectory>clients/proto</outputDirectory><fileMode>0644</fileMode><directoryMode>0755</directoryMode>
       <includes><include>akkord/**</include></includes>
     </fileSet>
     <fileSet>

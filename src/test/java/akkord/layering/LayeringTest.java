@@ -113,10 +113,10 @@ class LayeringTest {
     }
 
     @Test
-    void onlyTheConnectionsOfTheKafkaDoorTouchSockets() {
+    void onlyNetAndTheKafkaDoorUseNetty() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("akkord.protocol.door.kafka..")
+                .resideOutsideOfPackages("akkord.protocol.net", "akkord.protocol.door.kafka..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")

@@ -104,7 +104,9 @@ class ClientExamplesTest {
     private static String run(Path in, String... command) {
         ProcessBuilder builder = new ProcessBuilder(command).directory(in.toFile());
         builder.environment()
-                .put("PROTOS", Akkord.home().resolve("protocol/src/main/proto").toString());
+                .put(
+                        "PROTOS",
+                        Akkord.home().resolve("protocol/api/src/main/proto").toString());
         builder.environment().put("PATH", "/usr/bin:/bin");
         builder.environment().put("no_proxy", "127.0.0.1");
         Ran ran = Ran.of(builder);

@@ -57,7 +57,9 @@ class GrpcExampleTest {
         ProcessBuilder command =
                 new ProcessBuilder("/usr/bin/node", name, SHARED.node().server()).directory(folder.toFile());
         command.environment()
-                .put("PROTOS", Akkord.home().resolve("protocol/src/main/proto").toString());
+                .put(
+                        "PROTOS",
+                        Akkord.home().resolve("protocol/api/src/main/proto").toString());
 
         Ran ran = Ran.of(command);
 

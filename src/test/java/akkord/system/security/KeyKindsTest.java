@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import akkord.protocol.config.BrokerSettings;
-import akkord.protocol.door.kafka.login.ChannelTls;
+import akkord.protocol.net.ChannelTls;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.system.http.Http;

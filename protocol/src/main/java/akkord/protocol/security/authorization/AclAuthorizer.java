@@ -24,7 +24,7 @@ public final class AclAuthorizer implements Authorizer {
     private final boolean allowedWithoutAcls;
     private final Supplier<Acls> acls;
 
-    AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls) {
+    public AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls) {
         this.superUsers = Set.copyOf(AllowedValues.Principals.of(text(settings, "super.users")));
         this.allowedWithoutAcls = settings.flag("allow.everyone.if.no.acl.found");
         this.acls = acls;

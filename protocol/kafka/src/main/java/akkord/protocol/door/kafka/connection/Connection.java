@@ -1,0 +1,397 @@
+package akkord.protocol.door.kafka.connection;
+
+import akkord.protocol.door.kafka.connection.Call.Outcome;
+import akkord.protocol.door.kafka.login.Login;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.net.Mute;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.DuplexChannel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client: takes its frames, has them handled while earlier ones are still under way, and sends the answers
+ * in the order of the requests. Reads nothing more while too much is under way or unsent, so that a client
+ * that does not read costs a bounded amount. Event loop only, except {@link #ended} and {@link #sweep}.
+ */
+final class Connection extends ChannelInboundHandlerAdapter implements FrameReader.Frames {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+    /** How long a client that was told goodbye may take to hang up itself. */
+    private static final long LINGER_MILLIS = 1000;
+
+    private final ConnectionSettings settings;
+    private final Services services;
+    private final Liveness liveness;
+    private final Mute mute;
+    private final FrameReader frames;
+    private final Channel channel;
+    private final Login login;
+    private final CallQueue calls;
+    private final PartialRequests.Share room;
+    private final ConnectionMemory held;
+    private final AtomicBoolean drainScheduled = new AtomicBoolean();
+
+    private boolean reading;
+    /** The client is gone; what it has sent whole is still taken. */
+    private boolean inputEnded;
+
+    /** It has given up on the answers, and sends those records again: taking them would double them, and lengthen the pause. */
+    private boolean goneDuringPause;
+    /** Another protocol was answered: what comes until the client has hung up is thrown away. */
+    private boolean saidGoodbye;
+
+    Connection(
+            ConnectionSettings settings,
+            Services services,
+            SharedMemory memory,
+            Channel channel,
+            FrameAllocator allocator,
+            Login login) {
+        this.login = login;
+        this.settings = settings;
+        this.mute = new Mute(channel, this::scheduleDrain);
+        this.liveness = new Liveness(settings);
+        this.room = memory.partialRequests().share(this::scheduleDrain);
+        this.held = new ConnectionMemory(services.memory(), room, this::scheduleDrain, this::evict);
+        this.services = services;
+        this.channel = channel;
+        this.frames = new FrameReader(allocator, channel.alloc(), settings.requestBytesMax(), this);
+        this.calls = new CallQueue(
+                settings,
+                services.counters(),
+                memory.unsentAnswers(),
+                channel,
+                liveness,
+                this::scheduleDrain,
+                this::hangUp);
+    }
+
+    /** Whether another request may be taken now. */
+    @Override
+    public boolean isReady() {
+        return !liveness.isEnding()
+                && !login.isChecking()
+                && !frames.awaitsRoom()
+                && (inputEnded || (!mute.isOn() && !held.isPaused() && calls.isWithinBounds()));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ignored, Object message) {
+        reading = true;
+        liveness.active();
+        frames.read((ByteBuf) message);
+        // The channel would read on until its end of the read otherwise.
+        if (!isReady() && !saidGoodbye) channel.config().setAutoRead(false);
+    }
+
+    @Override
+    public int frameBytesMin() {
+        return login.expectsBareToken() ? 0 : RequestDecoder.HEADER_BYTES_MIN;
+    }
+
+    @Override
+    public int frameBytesMax() {
+        return login.requestBytesMax();
+    }
+
+    @Override
+    public boolean takeRoom(int bytes) {
+        return held.growRequest(bytes);
+    }
+
+    @Override
+    public void giveRoomBack() {
+        held.requestComplete();
+    }
+
+    @Override
+    public void frame(ByteBuf frame) {
+        liveness.frameEnded();
+        if (login.expectsBareToken()) SaslRequests.bareToken(this, frame);
+        else request(frame);
+    }
+
+    private void request(ByteBuf frame) {
+        RequestRow kind = services.kinds().find(RequestDecoder.apiKey(frame));
+        short version = RequestDecoder.apiVersion(frame);
+        if (kind == null || (!kind.honours(version) && kind.key() != ApiKeys.API_VERSIONS)) {
+            String what = kind == null ? "request kind " + RequestDecoder.apiKey(frame) : kind.key().name;
+            frame.release();
+            hangUp("it sent " + what + " version " + version + ", which is not offered");
+            return;
+        }
+        String objection = login.objection(kind.key());
+        if (objection != null) {
+            frame.release();
+            hangUp(objection);
+            return;
+        }
+        RequestDecoder.Decoded decoded;
+        try {
+            decoded = RequestDecoder.decode(frame, kind, settings.requestElementsMax());
+        } catch (RuntimeException malformed) {
+            frame.release();
+            hangUp("its " + kind.key().name + " request is malformed: " + malformed.getMessage());
+            return;
+        }
+        Call call = new Call(this, kind, frame, decoded);
+        ThrottledCall throttled = ThrottledCall.of(services.quotas(), call, decoded.body());
+        call.throttle(throttled);
+        calls.add(call);
+        services.counters().requests().increment();
+        if (!held.admitsElements(decoded.elements())) call.fail(new TimeoutException(MemoryAccount.EXHAUSTED));
+        else if (throttled == null) dispatch(kind, call, decoded);
+        else throttled.whenDue(decoded.body(), mute, () -> dispatch(kind, call, decoded));
+    }
+
+    private void dispatch(RequestRow kind, Call call, RequestDecoder.Decoded decoded) {
+        if (goneDuringPause && decoded.body() instanceof ProduceRequestData produce && produce.acks() != 0) {
+            call.answerNothing();
+            return;
+        }
+        if (kind.where() == RequestRow.Where.EVENT_LOOP) {
+            handle(kind, call, decoded);
+            return;
+        }
+        try {
+            services.workers().execute(() -> handle(kind, call, decoded));
+        } catch (RejectedExecutionException tooBusy) {
+            call.fail(tooBusy);
+        }
+    }
+
+    private static void handle(RequestRow kind, Call call, RequestDecoder.Decoded decoded) {
+        try {
+            ThrottledCall throttled = call.throttled();
+            if (throttled == null) kind.handle(call, decoded.body());
+            else throttled.handle(decoded.body(), () -> kind.handle(call, decoded.body()));
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            LOG.error("a {} request could not be handled", kind.key().name, fault);
+            call.fail(fault);
+        }
+    }
+
+    /** Takes no request for so long. */
+    void mute(long nanos) {
+        mute.atLeastFor(nanos);
+    }
+
+    void hurryBefore(Call later) {
+        calls.hurryBefore(later);
+    }
+
+    /** {@code call} has its outcome. Any thread. */
+    void ended(Call call, Outcome how) {
+        if (call.isAbandoned()) {
+            call.freeAnswer();
+            return;
+        }
+        // While reading, the end of the read sends whatever is ready in one flush.
+        if (channel.eventLoop().inEventLoop() && reading) return;
+        if (!scheduleDrain()) call.freeAnswer();
+    }
+
+    /** False when the event loop has stopped. Any thread. */
+    boolean scheduleDrain() {
+        if (!drainScheduled.compareAndSet(false, true)) return true;
+        try {
+            channel.eventLoop().execute(this::drain);
+            return true;
+        } catch (RejectedExecutionException stopped) {
+            return false;
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ignored) {
+        reading = false;
+        drain();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ignored) {
+        if (channel.isWritable()) scheduleDrain();
+        else readOnOrOff();
+    }
+
+    private void drain() {
+        try {
+            drainScheduled.set(false);
+            calls.sendReady();
+            held.update(calls);
+            readOnOrOff();
+            held.endTurn();
+            held.update(calls);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        }
+        if (liveness.isEnding() && calls.isEmpty() && !saidGoodbye) closeAfterFlush();
+    }
+
+    private void readOnOrOff() {
+        if (frames.awaitsRoom() && !room.isWaiting()) frames.roomAgain();
+        if (isReady()) frames.deliver();
+        boolean ready = isReady();
+        channel.config().setAutoRead(ready || saidGoodbye);
+        // A client that is not read from cannot be blamed for being slow.
+        liveness.insideFrame(ready && frames.isInsideFrame());
+    }
+
+    /** Ends the connection once what was asked before is answered. */
+    @Override
+    public void hangUp(String why) {
+        if (!liveness.isEnding()) refuse(why);
+    }
+
+    /** The same, and the log tells it also when the client has not waited. */
+    void refuse(String why) {
+        liveness.end();
+        LOG.info("closing the Kafka connection of {}: {}", channel.remoteAddress(), why);
+        if (calls.isEmpty()) closeAfterFlush();
+        else calls.hurryAll();
+    }
+
+    private void closeAfterFlush() {
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /** Another protocol was spoken: says so in that protocol, then hangs up when the client has. */
+    @Override
+    public void foreign(ForeignProtocol protocol) {
+        liveness.end();
+        saidGoodbye = true;
+        LOG.info("{} spoke {} to the Kafka port", channel.remoteAddress(), protocol);
+        channel.writeAndFlush(ForeignAnswer.to(
+                        protocol, login.listener().protocol().hasSasl() ? Page.BEFORE_LOGIN : services.page()))
+                .addListener(done -> ((DuplexChannel) channel).shutdownOutput());
+        channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** The node stops: nothing more is read, what is under way is answered, then the connection ends. Any thread. */
+    void drainAndClose() {
+        channel.eventLoop().execute(() -> {
+            liveness.end();
+            calls.hurryAll();
+            drain();
+        });
+    }
+
+    /** Closes what is idle, does not take its last answers, or sends one request too slowly. Any thread. */
+    void sweep(long nowNanos) {
+        if (liveness.isOver(nowNanos)) channel.eventLoop().execute(this::giveUp);
+        else if (liveness.isTooSlow(nowNanos, frames.bytesSoFar()))
+            channel.eventLoop().execute(() -> hangUp("it took too long to send a request"));
+    }
+
+    /** Ends it now; what is under way or has come and was not taken is forgotten. */
+    private void giveUp() {
+        liveness.end();
+        channel.close();
+    }
+
+    /** Any thread. */
+    private void evict() {
+        LOG.info(
+                "closing the Kafka connection of {}: it has stalled while other clients wait for memory"
+                        + " (akkord.memory.stalled-after)",
+                channel.remoteAddress());
+        giveUp();
+    }
+
+    void servesNode() {
+        held.servesNode();
+    }
+
+    /** Memory that its half request holds. A glimpse, from any thread. */
+    long partialRequestBytes() {
+        return room.held();
+    }
+
+    long lastActivityNanos() {
+        return liveness.lastActivityNanos();
+    }
+
+    /** Lets go of a half request that others wait for the memory of. Any thread. */
+    void dropPartialRequest() {
+        channel.eventLoop().execute(() -> {
+            hangUp("half a request of it had stopped coming in, and others waited for that memory");
+            frames.close();
+        });
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ignored) {
+        // Records sent without acks: nobody else would send them again.
+        inputEnded = true;
+        goneDuringPause = mute.isOn();
+        try {
+            mute.lift();
+            frames.deliver();
+        } finally {
+            liveness.end();
+            calls.abandonUnderWay();
+            frames.close();
+            calls.countUnsent();
+            held.close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ignored, Throwable cause) {
+        fail(cause);
+    }
+
+    private void fail(Throwable cause) {
+        if (cause instanceof IOException) {
+            LOG.debug("{} went away", channel.remoteAddress(), cause);
+            channel.close();
+        } else {
+            LOG.error("closing the Kafka connection of {}", channel.remoteAddress(), cause);
+            giveUp();
+        }
+    }
+
+    /** Whether this node has said that the connection is to end. Any thread. */
+    boolean isEnding() {
+        return liveness.isEnding();
+    }
+
+    InetAddress address() {
+        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    }
+
+    Login login() {
+        return login;
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    /** Resets the connection if it comes from that address. An orderly close would retransmit unsent data for minutes. Any thread. */
+    void abortIfFrom(InetAddress abandoned) {
+        if (!(channel.remoteAddress() instanceof InetSocketAddress remote) || !abandoned.equals(remote.getAddress()))
+            return;
+        channel.eventLoop().execute(() -> {
+            if (channel.isOpen()) channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            channel.close();
+        });
+    }
+}

@@ -1,0 +1,158 @@
+package akkord.protocol.door.kafka.peer;
+
+import akkord.protocol.door.kafka.connection.ForeignProtocol;
+import akkord.protocol.door.kafka.connection.FrameAllocator;
+import akkord.protocol.door.kafka.connection.FrameReader;
+import akkord.protocol.net.ChannelTls;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import javax.net.ssl.SSLException;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageSizeAccumulator;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.Readable;
+
+/** One connection to another node's Kafka port: requests go out, answers come in, in their order. Event loop only. */
+public final class PeerChannel extends ChannelInboundHandlerAdapter implements FrameReader.Frames {
+
+    private static final int LENGTH_BYTES = 4;
+
+    private final Channel channel;
+    private final FrameReader frames;
+    private PeerRequests requests;
+    private Listener listener;
+    private int sentCount;
+    private int answeredCount;
+    private String closedBecause = "the connection was closed";
+
+    /** Who is told what comes. */
+    public interface Listener {
+
+        /**
+         * @param body of the answer, behind its header; records read from it are slices of {@code frame}, which is to be
+         *     retained for each that is kept
+         */
+        void answered(Readable body, ByteBuf frame);
+
+        /** Once; nothing comes after it. */
+        void closed(PeerChannel channel, String why);
+    }
+
+    PeerChannel(Channel channel, PeerRequests requests, Listener listener, boolean isEncrypted) {
+        FrameAllocator allocator = new FrameAllocator();
+        if (!isEncrypted) channel.config().setRecvByteBufAllocator(allocator);
+        this.channel = channel;
+        this.frames = new FrameReader(allocator, channel.alloc(), requests.frameBytesMax(), this);
+        this.requests = requests;
+        this.listener = listener;
+    }
+
+    /** From now on; nothing may be under way. */
+    void use(PeerRequests next, Listener told) {
+        requests = next;
+        listener = told;
+    }
+
+    @Override
+    public int frameBytesMax() {
+        return requests.frameBytesMax();
+    }
+
+    public void send(ApiMessage request) {
+        short version = requests.version();
+        RequestHeaderData header = new RequestHeaderData()
+                .setRequestApiKey(requests.key().id)
+                .setRequestApiVersion(version)
+                .setCorrelationId(sentCount++)
+                .setClientId(requests.clientId());
+        short headerVersion = requests.key().requestHeaderVersion(version);
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        MessageSizeAccumulator size = new MessageSizeAccumulator();
+        header.addSize(size, cache, headerVersion);
+        request.addSize(size, cache, version);
+        int length = size.totalSize();
+        ByteBuf bytes = channel.alloc().directBuffer(LENGTH_BYTES + length);
+        bytes.writeInt(length);
+        ByteBufferAccessor out = new ByteBufferAccessor(bytes.nioBuffer(LENGTH_BYTES, length));
+        header.write(out, cache, headerVersion);
+        request.write(out, cache, version);
+        bytes.writerIndex(LENGTH_BYTES + length);
+        channel.writeAndFlush(bytes);
+    }
+
+    public void close(String why) {
+        closedBecause = why;
+        channel.close();
+    }
+
+    /** Resets the connection if it goes to that address. An orderly close would retransmit unsent data for minutes. */
+    public void abortIfTo(InetAddress abandoned) {
+        if (!(channel.remoteAddress() instanceof InetSocketAddress remote) || !abandoned.equals(remote.getAddress()))
+            return;
+        if (channel.isOpen()) channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        close("it has left the address " + abandoned.getHostAddress());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ignored, Object message) {
+        frames.read((ByteBuf) message);
+    }
+
+    @Override
+    public boolean isReady() {
+        return true;
+    }
+
+    @Override
+    public void frame(ByteBuf frame) {
+        try {
+            ByteBuffer bytes = frame.nioBuffer();
+            ByteBufferAccessor in = new ByteBufferAccessor(bytes);
+            short headerVersion = requests.key().responseHeaderVersion(requests.version());
+            ResponseHeaderData header = new ResponseHeaderData(in, headerVersion);
+            if (answeredCount == sentCount || header.correlationId() != answeredCount) {
+                close("it answered request " + header.correlationId() + " where " + answeredCount + " was next");
+                return;
+            }
+            answeredCount++;
+            listener.answered(in, frame);
+        } catch (RuntimeException malformed) {
+            close("an answer could not be understood: " + malformed);
+        } finally {
+            frame.release();
+        }
+    }
+
+    @Override
+    public void foreign(ForeignProtocol protocol) {
+        close("it speaks " + protocol);
+    }
+
+    @Override
+    public void hangUp(String why) {
+        close(why);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ignored, Throwable cause) {
+        close(
+                cause.getCause() instanceof SSLException tls
+                        ? "TLS has failed: " + ChannelTls.reason(tls)
+                        : cause.toString());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ignored) {
+        frames.close();
+        listener.closed(this, closedBecause);
+    }
+}

@@ -1,0 +1,43 @@
+package akkord.protocol.net;
+
+import akkord.protocol.security.authentication.AuthenticationBounds;
+import akkord.protocol.security.authentication.Strangers;
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connections of a door that have not finished handshake and login: each has a deadline, and there are only so many. Any thread. */
+public final class PendingLogins {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PendingLogins.class);
+
+    private final Strangers<Channel> strangers = new Strangers<>();
+
+    /** What is returned is to run when it has logged in. */
+    public Runnable enter(Channel channel, InetAddress address, AuthenticationBounds bounds) {
+        long millis = bounds.timeout().toMillis();
+        Future<?> deadline = channel.eventLoop()
+                .schedule(
+                        () -> close(channel, "it has not finished its handshake and login in " + millis + " ms"),
+                        millis,
+                        TimeUnit.MILLISECONDS);
+        Runnable leave = () -> {
+            deadline.cancel(false);
+            strangers.remove(channel);
+        };
+        Optional<Channel> displaced = strangers.add(channel, address, bounds.connectionsMax());
+        channel.closeFuture().addListener(closed -> leave.run());
+        displaced.ifPresent(
+                one -> close(one, "it has not logged in, and " + bounds.connectionsMax() + " others wait to"));
+        return leave;
+    }
+
+    private static void close(Channel channel, String why) {
+        LOG.info("closing the Kafka connection of {}: {}", channel.remoteAddress(), why);
+        channel.close();
+    }
+}

@@ -1,0 +1,83 @@
+package akkord.protocol.services.access;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.services.rights.MethodRow;
+import com.google.protobuf.Message;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What one call counts against its client's quotas. Pauses are in nanoseconds. */
+record CallQuotas(MethodRow row, Login login, GuardContext context) {
+    /** Checks of health are never held up. */
+    boolean apply() {
+        return context.quotas().concerns(login.caller()) && row.audience() != MethodRow.Audience.ANYBODY;
+    }
+
+    /** For what the client has used so far, in this call and others. */
+    long pause() {
+        if (!apply()) return 0;
+        QuotaKind kind = row.quota();
+        return Math.max(use(QuotaKind.REQUEST_PERCENTAGE, 0), kind == null ? 0 : use(kind, 0));
+    }
+
+    /** As {@link #pause}; refuses a call that would hold its request in memory for too long. */
+    long pauseOrRefuse() {
+        long pause = pause();
+        if (pause <= context.quotaWaitMax().toNanos()) return pause;
+        QuotaKind kind = Objects.requireNonNullElse(row.quota(), QuotaKind.REQUEST_PERCENTAGE);
+        throw new RefusedException(
+                ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                "this client is above its quota " + kind.key() + ": nothing was done, try again in "
+                        + TimeUnit.NANOSECONDS.toMillis(pause) + " ms");
+    }
+
+    void received(Message request) {
+        if (row.quota() == QuotaKind.PRODUCER_BYTE_RATE && apply())
+            use(QuotaKind.PRODUCER_BYTE_RATE, request.getSerializedSize());
+    }
+
+    void sent(Message answer) {
+        if (row.quota() == QuotaKind.CONSUMER_BYTE_RATE && apply())
+            use(QuotaKind.CONSUMER_BYTE_RATE, answer.getSerializedSize());
+    }
+
+    /** Counts the time for which {@code work} holds this thread. */
+    <T> T timed(Supplier<T> work) {
+        if (!apply()) return work.get();
+        long began = System.nanoTime();
+        try {
+            return work.get();
+        } finally {
+            use(QuotaKind.REQUEST_PERCENTAGE, System.nanoTime() - began);
+        }
+    }
+
+    /** Makes a single call after its pause, and counts it. Partitions count only when they were changed. */
+    CompletionStage<Message> throttled(Message request, Function<Message, CompletionStage<Message>> method) {
+        if (!apply()) return method.apply(request);
+        long pause = pauseOrRefuse();
+        received(request);
+        long partitions = row.partitions().applyAsLong(request, context.quotas().partitionCounts());
+        Executor when = pause == 0
+                ? Runnable::run
+                : CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, context.executor());
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(due -> timed(() -> method.apply(due)), when)
+                .thenApply(answer -> {
+                    sent(answer);
+                    if (partitions > 0) use(QuotaKind.CONTROLLER_MUTATION_RATE, partitions);
+                    return answer;
+                });
+    }
+
+    private long use(QuotaKind kind, long amount) {
+        return context.quotas().use(login.caller(), login.clientId(), kind, amount);
+    }
+}

@@ -1,0 +1,92 @@
+package akkord.protocol.services.access;
+
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
+import akkord.protocol.security.Caller;
+import akkord.protocol.services.rights.MethodRow;
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Hands out services with a {@link GuardedCall} around every method. They are proxies, so that a method that is added to a service
+ * cannot be left unguarded: without a row it is refused.
+ */
+public final class GuardedServices {
+    private final GuardContext context;
+    private final Map<Class<?>, Object> services = new HashMap<>();
+    private final Map<Method, MethodRow> rows = new HashMap<>();
+
+    /** @param name as gRPC has it: {@code akkord.v1.Topics} */
+    public record Service<S>(String name, Class<S> type, S unguarded) {}
+
+    public GuardedServices(List<? extends Service<?>> all, Map<String, MethodRow> table, GuardContext context) {
+        this.context = context;
+        for (Service<?> service : all) {
+            services.put(service.type(), service.unguarded());
+            for (Method method : service.type().getMethods()) {
+                String name = method.getName();
+                MethodRow row =
+                        table.get(service.name() + "/" + Character.toUpperCase(name.charAt(0)) + name.substring(1));
+                if (row != null) rows.put(method, row);
+            }
+        }
+    }
+
+    public CallerServices of(Login login) {
+        return new CallerServices() {
+            @Override
+            public Caller caller() {
+                return login.caller();
+            }
+
+            @Override
+            public <S> S service(Class<S> type) {
+                Object service = Objects.requireNonNull(services.get(type), "no such service");
+                return type.cast(Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (proxy, method, arguments) -> method.getDeclaringClass() == Object.class
+                                ? method.invoke(this, arguments)
+                                : call(login, service, method, arguments[0])));
+            }
+        };
+    }
+
+    @SuppressWarnings(
+            "unchecked") // generated methods take a message or a source of them, and return a stage or a source
+    private Object call(Login login, Object service, Method method, Object in) {
+        MethodRow row = rows.get(method);
+        if (row == null)
+            throw Status.UNIMPLEMENTED
+                    .withDescription("the method " + method.getName() + " has no row in the table of rights")
+                    .asRuntimeException();
+        GuardedCall call = new GuardedCall(row, login, context);
+        if (method.getReturnType() != Source.class)
+            return call.unary((Message) in, request -> (CompletionStage<Message>) invoke(service, method, request));
+        Function<Object, Source<Message, NotUsed>> streaming =
+                requests -> (Source<Message, NotUsed>) invoke(service, method, requests);
+        return in instanceof Message request
+                ? call.serverStream(request, streaming)
+                : call.bothStreams((Source<Message, NotUsed>) in, streaming);
+    }
+
+    private static Object invoke(Object service, Method method, Object in) {
+        try {
+            return method.invoke(service, in);
+        } catch (InvocationTargetException thrown) {
+            if (thrown.getCause() instanceof Error error) throw error;
+            throw thrown.getCause() instanceof RuntimeException refused ? refused : new IllegalStateException(thrown);
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException("generated interfaces are public", impossible);
+        }
+    }
+}

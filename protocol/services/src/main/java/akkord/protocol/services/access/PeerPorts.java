@@ -1,0 +1,98 @@
+package akkord.protocol.services.access;
+
+import akka.actor.typed.ActorSystem;
+import akka.discovery.Lookup;
+import akka.discovery.ServiceDiscovery;
+import akka.grpc.GrpcClientSettings;
+import akkord.protocol.address.HostLookup;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.security.listener.ListenerSecurity;
+import io.grpc.CallCredentials;
+import io.grpc.Metadata;
+import io.grpc.netty.shaded.io.grpc.netty.NegotiationType;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import scala.Option;
+import scala.concurrent.Future;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.FutureConverters;
+
+/**
+ * How this node calls the gRPC ports of the others: encrypted as its own is, and as a node. The other node checks no rights and counts
+ * nothing, so whatever is passed on for a client must have come through {@link GuardedServices} here.
+ */
+public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
+
+    /** The header by which a node shows a token of the cluster's secret. */
+    public static final String NODE_HEADER = "akkord-node";
+
+    private static final long PING_EVERY_SECONDS = 10;
+    private static final long ANSWER_WITHIN_SECONDS = 10;
+
+    public GrpcClientSettings of(NodeImage node) {
+        return of(node, channel -> channel);
+    }
+
+    /** @param special what these connections need besides */
+    public GrpcClientSettings of(NodeImage node, UnaryOperator<NettyChannelBuilder> special) {
+        String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
+        return GrpcClientSettings.usingServiceDiscovery(host, new NodeDiscovery(node), system)
+                .withDefaultPort(node.grpcPort())
+                .withTls(false)
+                .withCallCredentials(new NodeToken(security.listener()))
+                .withChannelBuilderOverrides(channel -> special.apply(prepared(channel)));
+    }
+
+    /** Pings notice that nobody answers there any more though none has said so. */
+    private NettyChannelBuilder prepared(NettyChannelBuilder channel) {
+        security.listener().tls().ifPresent(tls -> channel.negotiationType(NegotiationType.TLS)
+                .sslContext(new RenewedClientTls(tls)));
+        return channel.keepAliveTime(PING_EVERY_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(ANSWER_WITHIN_SECONDS, TimeUnit.SECONDS)
+                .keepAliveWithoutCalls(true);
+    }
+
+    /** Hands Akka gRPC a resolved address. Given only a name, it would resolve it on the default dispatcher. */
+    private static final class NodeDiscovery extends ServiceDiscovery {
+        private final NodeImage node;
+
+        NodeDiscovery(NodeImage node) {
+            this.node = node;
+        }
+
+        @Override
+        public Future<Resolved> lookup(Lookup lookup, FiniteDuration timeout) {
+            return FutureConverters.asScala(
+                    HostLookup.SYSTEM.toConnect(node.host()).thenApply(address -> {
+                        ResolvedTarget target =
+                                new ResolvedTarget(node.host(), Option.apply(node.grpcPort()), Option.apply(address));
+                        return new Resolved(
+                                lookup.serviceName(),
+                                CollectionConverters.asScala(List.of(target)).toList());
+                    }));
+        }
+    }
+
+    private static final class NodeToken extends CallCredentials {
+        private static final Metadata.Key<String> KEY = Metadata.Key.of(NODE_HEADER, Metadata.ASCII_STRING_MARSHALLER);
+
+        private final ListenerSecurity listener;
+
+        NodeToken(ListenerSecurity listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier applier) {
+            String method = request.getMethodDescriptor().getFullMethodName();
+            Metadata metadata = new Metadata();
+            metadata.put(
+                    KEY, listener.secret().map(secret -> secret.token(method)).orElse("no secret"));
+            applier.apply(metadata);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package akkord.protocol.services.backup;
+
+import akka.actor.typed.ActorSystem;
+import akkord.protocol.backup.BackupHolds;
+import akkord.protocol.controller.ControllerCommand.AlterConfigs;
+import akkord.protocol.controller.ControllerCommand.ConfigChange;
+import akkord.protocol.controller.ControllerCommand.ConfigOp;
+import akkord.protocol.controller.ControllerCommand.TopicResults;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.group.GroupName;
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupGroup;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.Backups;
+import akkord.protocol.grpc.v1.DescribeContentsRequest;
+import akkord.protocol.grpc.v1.HoldRequest;
+import akkord.protocol.grpc.v1.HoldResponse;
+import akkord.protocol.grpc.v1.ListLogEndsRequest;
+import akkord.protocol.grpc.v1.ListLogEndsResponse;
+import akkord.protocol.grpc.v1.ListUnfinishedRequest;
+import akkord.protocol.grpc.v1.ListUnfinishedResponse;
+import akkord.protocol.grpc.v1.ReadBatchesRequest;
+import akkord.protocol.grpc.v1.ReadBatchesResponse;
+import akkord.protocol.grpc.v1.RestoreResponse;
+import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.transaction.TransactionListing;
+import akkord.protocol.transaction.TransactionPhase;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+
+/** The calls of backups. */
+public final class BackupsService implements Backups {
+
+    private static final int ALL_NODES = -1;
+
+    /** Settings that hold secrets, name files, addresses or nodes of this very cluster, or pause its balancer. */
+    private static final Pattern NOT_COPIED = Pattern.compile(
+            "listener|ssl\\.|sasl\\.|password|replication\\.throttled|drained\\.nodes|balance\\.paused");
+
+    private final BackupContext context;
+    private final BackupHolds holds;
+    private final LedLogs logs;
+    private final GroupPositions groups;
+
+    public BackupsService(ActorSystem<?> system, BackupContext context) {
+        this.context = context;
+        this.holds = BackupHolds.of(system);
+        this.logs = new LedLogs(system, context);
+        this.groups = new GroupPositions(system, context);
+    }
+
+    @Override
+    public CompletionStage<HoldResponse> hold(HoldRequest in) {
+        long transactions = Integer.toUnsignedLong(in.getTransactionsMs());
+        long compaction = Integer.toUnsignedLong(in.getCompactionMs());
+        BackupHolds.Ends ends = in.getRenew()
+                ? holds.renew(in.getBackupId(), transactions, compaction)
+                : holds.hold(in.getBackupId(), transactions, compaction);
+        NodeImage self = context.metadata().image().nodes().get(context.nodeId());
+        return CompletableFuture.completedFuture(HoldResponse.newBuilder()
+                .setIncarnation(self == null ? "" : self.incarnation())
+                .setEndsSent(ends.sent())
+                .setEndsUnanswered(ends.unanswered())
+                .build());
+    }
+
+    @Override
+    public CompletionStage<ListUnfinishedResponse> listUnfinished(ListUnfinishedRequest in) {
+        return context.transactions().list().thenApply(all -> {
+            ListUnfinishedResponse.Builder response = ListUnfinishedResponse.newBuilder();
+            for (TransactionListing each : all) {
+                if (each.phase() == TransactionPhase.ONGOING)
+                    response.putOpen(each.transactionalId(), each.startMillis());
+                if (each.phase() == TransactionPhase.PREPARE_COMMIT) response.addCommitting(each.transactionalId());
+            }
+            return response.build();
+        });
+    }
+
+    @Override
+    public CompletionStage<BackupContents> describeContents(DescribeContentsRequest in) {
+        MetadataImage image = context.metadata().image();
+        return groups.read(image).thenApply(positions -> BackupContents.newBuilder()
+                .setClusterId(image.clusterId())
+                .setTakenMs(System.currentTimeMillis())
+                .putAllConfig(copied(image.nodeConfig().getOrDefault(ALL_NODES, Map.of())))
+                .addAllTopics(new TreeMap<>(image.topics())
+                        .values().stream()
+                                .filter(topic -> !topic.internal())
+                                .map(this::topic)
+                                .toList())
+                .addAllGroups(positions)
+                .build());
+    }
+
+    private BackupTopic topic(TopicImage topic) {
+        int replicas = topic.partitions().stream()
+                .mapToInt(PartitionImage::replicationFactor)
+                .min()
+                .orElse(1);
+        BackupTopic.Builder described = BackupTopic.newBuilder()
+                .setName(topic.name())
+                .setId(topic.id().toString())
+                .setReplicationFactor(replicas)
+                .putAllConfig(copied(topic.config()))
+                .setCompacted(context.isCompacted().test(topic));
+        for (int number = 0; number < topic.partitions().size(); number++)
+            described.addPartitionsBuilder().setPartition(number);
+        return described.build();
+    }
+
+    private static Map<String, String> copied(Map<String, String> config) {
+        Map<String, String> copied = new TreeMap<>(config);
+        copied.keySet().removeIf(NOT_COPIED.asPredicate());
+        return copied;
+    }
+
+    @Override
+    public CompletionStage<ListLogEndsResponse> listLogEnds(ListLogEndsRequest in) {
+        return CompletableFuture.completedFuture(logs.ends());
+    }
+
+    @Override
+    public CompletionStage<ReadBatchesResponse> readBatches(ReadBatchesRequest in) {
+        return logs.read(in);
+    }
+
+    @Override
+    public CompletionStage<RestoreResponse> restoreGroup(BackupGroup in) {
+        // old clients keep offsets under the empty name
+        String name = in.getName().isEmpty() ? "" : GroupName.checked(in.getName());
+        return alter(ConfigChange.ofGroup(name, false, set(in.getConfigMap())))
+                .thenCompose(altered -> groups.restore(in).thenApply(restored -> altered));
+    }
+
+    @Override
+    public CompletionStage<RestoreResponse> restoreSettings(RestoreSettingsRequest in) {
+        return alter(new ConfigChange(null, ALL_NODES, false, set(in.getConfigMap())));
+    }
+
+    private static List<ConfigOp> set(Map<String, String> config) {
+        return config.entrySet().stream()
+                .map(entry -> new ConfigOp(entry.getKey(), ConfigOp.Kind.SET, entry.getValue()))
+                .toList();
+    }
+
+    private CompletionStage<RestoreResponse> alter(ConfigChange change) {
+        if (change.ops().isEmpty()) return CompletableFuture.completedFuture(RestoreResponse.getDefaultInstance());
+        return context.controller()
+                .<TopicResults>ask(replyTo -> new AlterConfigs(List.of(change), false, replyTo))
+                .thenApply(results -> {
+                    Refusal why = results.results().get(0).why();
+                    if (why != null) throw new RefusedException(why);
+                    return RestoreResponse.getDefaultInstance();
+                });
+    }
+}

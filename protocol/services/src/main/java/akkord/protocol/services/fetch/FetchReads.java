@@ -1,0 +1,149 @@
+package akkord.protocol.services.fetch;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.PartitionFetch;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.partition.FetchWait;
+import akkord.protocol.services.common.LocalLeaders;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Reads rounds of several partitions on the threads kept for files, and waits for records without polling. */
+final class FetchReads {
+
+    /** Mostly some milliseconds; but replicas that were lost with the last leader are waited for, too. */
+    private static final long END_KNOWN_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final ActorSystem<?> system;
+    private final FetchSettings settings;
+    private final PartitionReader reader;
+    private final Executor files;
+    private final FetchBytes bytes;
+    private final ReadTurns turns;
+
+    FetchReads(ActorSystem<?> system, LocalLeaders leaders, FetchSettings settings) {
+        this.system = system;
+        this.settings = settings;
+        this.reader = new PartitionReader(leaders, settings.batchDecompressedBytesMax());
+        this.files = system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher"));
+        this.bytes = new FetchBytes(settings.inFlightBytesMax(), settings.bytesLeast(), NodeMemory.of(system));
+        this.turns = new ReadTurns(settings.streamsReadingMax());
+    }
+
+    int bytesMax(FetchRequest request) {
+        return settings.bytesMax(request.getMaxBytes());
+    }
+
+    /** See {@link ReadTurns#until}. */
+    CompletionStage<Void> turnUntil(CompletableFuture<?> over) {
+        return turns.until(over);
+    }
+
+    /** Of what all fetches may hold, for one call. */
+    FetchBytes.Share share() {
+        return bytes.share();
+    }
+
+    /**
+     * The positions {@code request} begins at, those refused as a round of refusals. Where it asks for an end that a new leader is
+     * about to know, it waits for that a moment: less was told before, and would be taken for all there is.
+     */
+    CompletionStage<StartPositions> start(FetchRequest request) {
+        return start(request, System.nanoTime() + END_KNOWN_WITHIN_NANOS);
+    }
+
+    private CompletionStage<StartPositions> start(FetchRequest request, long untilNanos) {
+        return CompletableFuture.supplyAsync(
+                        () -> System.nanoTime() - untilNanos < 0 && reader.isToKnowMore(request)
+                                ? Optional.<StartPositions>empty()
+                                : Optional.of(started(request)),
+                        files)
+                .thenCompose(started -> {
+                    if (started.isPresent()) return CompletableFuture.completedFuture(started.get());
+                    CompletableFuture<Void> again = new CompletableFuture<>();
+                    after(LOOK_AGAIN_NANOS, () -> again.complete(null));
+                    return again.thenCompose(later -> start(request, untilNanos));
+                });
+    }
+
+    /** @param positions to read on from @param refused partitions that cannot be read, in an answer of their own */
+    record StartPositions(List<FetchPosition> positions, List<PartitionRead> refused) {}
+
+    private StartPositions started(FetchRequest request) {
+        if (request.getPartitionsCount() == 0)
+            throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names no partitions");
+        List<FetchPosition> positions = new ArrayList<>();
+        List<PartitionRead> refused = new ArrayList<>();
+        Isolation isolation = request.getUncommitted() ? Isolation.UNCOMMITTED : Isolation.COMMITTED;
+        for (PartitionFetch fetch : request.getPartitionsList()) {
+            try {
+                positions.add(reader.start(fetch, request.getUntilEnd(), isolation));
+            } catch (RefusedException refusal) {
+                TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
+                FetchPosition nowhere = new FetchPosition(partition, TopicId.ZERO, -1, -1, Long.MAX_VALUE, isolation);
+                refused.add(PartitionReader.refused(nowhere, refusal.refusal()));
+            }
+        }
+        if (positions.isEmpty()) {
+            var first = refused.get(0).refusal();
+            if (first != null) throw new RefusedException(first);
+        }
+        return new StartPositions(positions, refused);
+    }
+
+    /** One look at each position; the first to have anything gives a batch however large. */
+    CompletionStage<FetchRound> read(List<FetchPosition> positions, FetchBytes.Share share, int bytesMax) {
+        return share.reserve(bytesMax).thenApplyAsync(granted -> round(positions, granted), files);
+    }
+
+    private FetchRound round(List<FetchPosition> positions, int bytesMax) {
+        List<PartitionRead> reads = new ArrayList<>(positions.size());
+        int left = bytesMax;
+        int recordsLeft = FetchBytes.recordsMax(bytesMax);
+        for (FetchPosition position : positions) {
+            PartitionRead read = reader.read(position, recordsLeft > 0 ? Math.max(0, left) : 0, left == bytesMax);
+            if (read.records() != null) recordsLeft -= read.records().getRecordsCount();
+            left -= read.bytes();
+            reads.add(read);
+        }
+        return new FetchRound(reads);
+    }
+
+    /** How one call waits. @param atMostNanos or {@link FetchWait#FOREVER} */
+    FetchWait newWait(long atMostNanos) {
+        return new FetchWait(Runnable::run, this::after, atMostNanos);
+    }
+
+    private Runnable after(long nanos, Runnable action) {
+        return system.scheduler().scheduleOnce(Duration.ofNanos(nanos), action, system.executionContext())::cancel;
+    }
+
+    /** Completes when there is reason to look again: {@code bytes} more have come, say. */
+    CompletionStage<Void> await(FetchWait wait, FetchRound round, long bytes) {
+        CompletableFuture<Void> again = new CompletableFuture<>();
+        wait.forMore(
+                bytes,
+                more -> {
+                    for (PartitionRead read : round.reads()) {
+                        PartitionRead.WaitOn on = read.waitOn();
+                        if (on != null) read.next().isolation().await(more, on.partition(), on.seen());
+                    }
+                },
+                () -> again.complete(null));
+        return again;
+    }
+}

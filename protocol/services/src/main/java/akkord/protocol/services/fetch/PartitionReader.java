@@ -1,0 +1,260 @@
+package akkord.protocol.services.fetch;
+
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.BatchReader;
+import akkord.protocol.codec.BatchTooLargeException;
+import akkord.protocol.codec.DamagedBatchException;
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionFetch;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.partition.AbortedBatches;
+import akkord.protocol.partition.LeaderLease;
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.LogAnswer;
+import akkord.protocol.partition.LogReader;
+import akkord.protocol.partition.LogSlice;
+import akkord.protocol.partition.PartitionView;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.common.LocalLeaders;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/** Reads records of one partition out of its log, in the caller's thread: call it where blocking is allowed. */
+final class PartitionReader {
+
+    /** What one look may go through without finding a record for its reader, and how much of that at a time. */
+    private static final int PASSED_BYTES_MAX = 8 << 20;
+
+    private static final int PASSED_AT_A_TIME = 1 << 20;
+
+    private final LocalLeaders led;
+    private final int decompressedBytesMax;
+
+    PartitionReader(LocalLeaders led, int decompressedBytesMax) {
+        this.led = led;
+        this.decompressedBytesMax = decompressedBytesMax;
+    }
+
+    /** Whether an end is asked for of a partition whose leader is new or unconfirmed, and may not know that end yet. */
+    boolean isToKnowMore(FetchRequest request) {
+        return request.getPartitionsList().stream()
+                .filter(fetch -> request.getUntilEnd() || fetch.getStart().hasLatest())
+                .map(fetch -> led.find(new TopicPartition(fetch.getTopic(), fetch.getPartition())))
+                .filter(Objects::nonNull)
+                .anyMatch(local ->
+                        !local.view().knowsCommittedEnd() || !local.lease().confirms(local.view()));
+    }
+
+    /** Where {@code fetch} begins. @throws RefusedException the partition cannot be read, or not from there */
+    FetchPosition start(PartitionFetch fetch, boolean untilEnd, Isolation isolation) {
+        TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
+        LocalPartition local = led.partition(partition);
+        PartitionView view = local.view();
+        if (untilEnd || fetch.getStart().hasLatest() || fetch.getStart().hasTimestampMs()) checkConfirmed(local, view);
+        long offset = LogAnswer.of(local, () -> offset(fetch.getStart(), view, isolation.end(view)))
+                .orRefuse(partition);
+        checkRange(local, offset, view);
+        long end = untilEnd ? isolation.end(view) : Long.MAX_VALUE;
+        return new FetchPosition(partition, view.topicId(), offset, offset, end, isolation);
+    }
+
+    /** Reads at most {@code bytesMax} of log, but one batch at least if {@code atLeastOneBatch}. Never throws refusals. */
+    PartitionRead read(FetchPosition from, int bytesMax, boolean atLeastOneBatch) {
+        try {
+            LocalPartition local = led.partition(from.partition(), from.topicId());
+            return LogAnswer.of(local, () -> read(from, local, bytesMax, atLeastOneBatch))
+                    .orRefuse(from.partition());
+        } catch (RefusedException refused) {
+            return refused(from, refused.refusal());
+        }
+    }
+
+    static PartitionRead refused(FetchPosition at, Refusal refusal) {
+        PartitionRecords records = PartitionRecords.newBuilder()
+                .setTopic(at.partition().topic())
+                .setPartition(at.partition().partition())
+                .setNextOffset(at.offset())
+                .setError(GrpcStatuses.failure(refusal))
+                .build();
+        return new PartitionRead(at, at, records, 0, false, null, refusal);
+    }
+
+    private PartitionRead read(FetchPosition from, LocalPartition local, int bytesMax, boolean atLeastOneBatch)
+            throws IOException {
+        PartitionView view = local.view();
+        checkRange(local, from.offset(), view);
+        PartitionRead.WaitOn waitOn = new PartitionRead.WaitOn(local, view);
+        long below = Math.min(from.isolation().end(view), from.end());
+        PartitionRecords.Builder records = PartitionRecords.newBuilder()
+                .setTopic(from.partition().topic())
+                .setPartition(from.partition().partition())
+                .setLogStartOffset(view.logStartOffset())
+                .setHighWatermark(view.highWatermark())
+                .setLastStableOffset(view.lastStableOffset());
+        LogReader log = view.log();
+        DecodedRecords found = log == null || (bytesMax <= 0 && !atLeastOneBatch)
+                ? new DecodedRecords(0, from.offset())
+                : find(log, from, below, records, bytesMax, atLeastOneBatch);
+        long next = found.nextOffset;
+        FetchPosition reached = from.at(next);
+        FetchPosition again = records.getRecordsCount() > 0 ? from : reached;
+        boolean isFull = log != null && next < below;
+        boolean isNews = next != from.clientOffset() || reached.isAtEnd();
+        return new PartitionRead(
+                reached,
+                again,
+                isNews ? records.setNextOffset(next).setEnd(reached.isAtEnd()).build() : null,
+                found.bytes,
+                isFull,
+                waitOn,
+                null);
+    }
+
+    /** Goes on over batches that have nothing for the reader. */
+    private DecodedRecords find(
+            LogReader log,
+            FetchPosition from,
+            long below,
+            PartitionRecords.Builder records,
+            int bytesMax,
+            boolean atLeastOneBatch)
+            throws IOException {
+        long next = from.offset();
+        int passed = 0;
+        while (next < below && passed < PASSED_BYTES_MAX) {
+            int most = passed == 0 ? bytesMax : Math.max(bytesMax, PASSED_AT_A_TIME);
+            try (LogSlice slice = log.read(next, below, most, atLeastOneBatch)) {
+                // Compaction may leave nothing up to the end.
+                if (slice.length() == 0) return new DecodedRecords(0, atLeastOneBatch ? below : next);
+                DecodedRecords decoded = decode(
+                        slice, next, below, records, bytesMax, filter(log, from, Math.min(below, slice.endOffset())));
+                if (records.getRecordsCount() > 0)
+                    return new DecodedRecords(Math.max(slice.length(), decoded.bytes), decoded.nextOffset);
+                next = decoded.nextOffset;
+                passed += slice.length();
+            }
+        }
+        return new DecodedRecords(0, next);
+    }
+
+    private static BatchReader.Filter filter(LogReader log, FetchPosition from, long below) {
+        return from.isolation() == Isolation.COMMITTED ? new AbortedBatches(log, below)::has : BatchReader.Filter.NONE;
+    }
+
+    /** @param bytes of records in the answer @param nextOffset where to go on */
+    private record DecodedRecords(int bytes, long nextOffset) {}
+
+    /**
+     * The first batch may begin below the offset asked for, and the last one end above {@code below}. What was
+     * compressed may be far larger than its place in the log: the answer ends in the middle of a batch, behind at
+     * least one record, when it has twice the size asked for, or {@link FetchBytes#recordsMax} records.
+     */
+    private DecodedRecords decode(
+            LogSlice slice,
+            long offset,
+            long below,
+            PartitionRecords.Builder records,
+            int bytesMax,
+            BatchReader.Filter filter)
+            throws IOException {
+        ByteBuffer batches = ByteBuffer.allocate(slice.length());
+        slice.copyTo(batches);
+        BatchReader reader = new BatchReader(batches.flip(), decompressedBytesMax, filter);
+        long answerMax = 2L * Math.max(1, bytesMax);
+        int recordsMax = FetchBytes.recordsMax(bytesMax);
+        int bytes = 0;
+        long next = offset;
+        try {
+            while (reader.next()) {
+                if (reader.offset() < offset || reader.offset() >= below) continue;
+                FetchedRecord record = record(reader);
+                int size = record.getSerializedSize();
+                boolean isFull = bytes + (long) size > answerMax || records.getRecordsCount() >= recordsMax;
+                if (bytes > 0 && isFull) return new DecodedRecords(bytes, record.getOffset());
+                records.addRecords(record);
+                bytes += size;
+                next = record.getOffset() + 1;
+            }
+        } catch (DamagedBatchException damaged) {
+            if (!reader.isAsWritten())
+                throw slice.damaged(reader.batchStart(), String.valueOf(damaged.getMessage()))
+                        .onlyInBatchUpTo(RecordBatch.lastOffset(batches, reader.batchStart()));
+            if (bytes == 0) throw unreadable(next, reader, damaged);
+            return new DecodedRecords(bytes, next);
+        } catch (BatchTooLargeException tooLarge) {
+            throw new RefusedException(
+                    ErrorCode.RECORD_LIST_TOO_LARGE,
+                    records.getTopic() + "-" + records.getPartition() + ": " + tooLarge.getMessage());
+        }
+        return new DecodedRecords(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
+    }
+
+    /** A producer's mistake: it must not take the partition from everybody else. */
+    private static RefusedException unreadable(long offset, BatchReader reader, DamagedBatchException why) {
+        return new RefusedException(
+                ErrorCode.CORRUPT_MESSAGE,
+                "the record at offset " + offset + " was written so that it cannot be read (" + why.getMessage()
+                        + "); the next batch begins at offset " + reader.nextOffset());
+    }
+
+    private static FetchedRecord record(BatchReader reader) throws DamagedBatchException {
+        FetchedRecord.Builder record =
+                FetchedRecord.newBuilder().setOffset(reader.offset()).setTimestampMs(reader.timestampMillis());
+        ByteString key = reader.key();
+        if (key != null) record.setKey(key);
+        ByteString value = reader.value();
+        if (value != null) record.setValue(value);
+        for (RecordHeader header : reader.headers()) {
+            var copy = record.addHeadersBuilder().setName(header.name().toStringUtf8());
+            if (header.value() != null) copy.setValue(header.value());
+        }
+        return record.build();
+    }
+
+    private static long offset(Start start, PartitionView view, long end) throws IOException {
+        return switch (start.getAtCase()) {
+            case OFFSET -> start.getOffset();
+            case EARLIEST -> view.logStartOffset();
+            case LATEST -> end;
+            case TIMESTAMP_MS -> byTime(start.getTimestampMs(), view, end);
+            case AT_NOT_SET ->
+                throw new RefusedException(
+                        ErrorCode.INVALID_REQUEST,
+                        "the request does not say where to start: offset, timestamp_ms, earliest or latest");
+        };
+    }
+
+    private static long byTime(long timestampMillis, PartitionView view, long end) throws IOException {
+        LogReader log = view.log();
+        if (log == null) return end;
+        return log.firstAtOrAfter(timestampMillis, end)
+                .map(LogReader.TimestampedOffset::offset)
+                .orElse(end);
+    }
+
+    /**
+     * Up to the log's end: a leader that has just been elected may learn later than its readers how far it is
+     * committed, and whoever is ahead of it has only to wait.
+     */
+    private static void checkRange(LocalPartition local, long offset, PartitionView view) {
+        if (offset >= view.logStartOffset() && offset <= view.logEndOffset()) return;
+        checkConfirmed(local, view);
+        throw new RefusedException(
+                ErrorCode.OFFSET_OUT_OF_RANGE,
+                "offset " + offset + " is out of range: partition " + view.partition() + " holds "
+                        + view.logStartOffset() + " up to " + view.highWatermark());
+    }
+
+    private static void checkConfirmed(LocalPartition local, PartitionView view) {
+        if (!local.lease().confirms(view)) throw new RefusedException(LeaderLease.unconfirmed(view.partition()));
+    }
+}

@@ -1,0 +1,183 @@
+package akkord.protocol.services.monitor;
+
+import akkord.protocol.group.GroupListing;
+import akkord.protocol.group.GroupPhase;
+import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeGroupResponse;
+import akkord.protocol.grpc.v1.GroupLag;
+import akkord.protocol.grpc.v1.GroupSummary;
+import akkord.protocol.grpc.v1.ReadPosition;
+import akkord.protocol.grpc.v1.TopicLag;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The lag of the groups that this node coordinates. It is measured only when somebody asks, in one round for all who do. Asking
+ * wakes a group, so those that rest (no members, and the same offsets as the time before) are asked rarely, and a few at a time.
+ * On the monitor's thread only.
+ */
+final class GroupLags {
+
+    private static final int ASKED_AT_A_TIME = 8;
+
+    /** The next round waits so many times as long as the last one took, so that many groups do not keep a node busy. */
+    private static final int PAUSE_FACTOR = 4;
+
+    private final MonitorContext context;
+    private final PositionLags positions;
+    private final LongSupplier nanos;
+    private final Map<String, Reading> readings = new HashMap<>();
+    private CompletableFuture<List<GroupLag>> round = CompletableFuture.completedFuture(List.of());
+    private List<GroupLag> latest = List.of();
+    private long staleAtNanos;
+
+    private record Reading(
+            GroupSummary group, int members, List<ReadPosition> positions, long atNanos, boolean rests) {}
+
+    GroupLags(MonitorContext context, PositionLags positions, LongSupplier nanos) {
+        this.context = context;
+        this.positions = positions;
+        this.nanos = nanos;
+        this.staleAtNanos = nanos.getAsLong();
+    }
+
+    /** Begins a round if one is due. One that takes long goes on, and the answer is that of the one before. */
+    CompletableFuture<List<GroupLag>> fresh() {
+        if (round.isDone() && nanos.getAsLong() - staleAtNanos >= 0) round = newRound();
+        // Half, since another node may be waiting for this answer.
+        return round.copy()
+                .completeOnTimeout(latest, context.settings().answerWithin().toMillis() / 2, TimeUnit.MILLISECONDS);
+    }
+
+    /** Any group of the cluster, as it is now. */
+    CompletionStage<List<GroupLag>> of(String group) {
+        return describe(group)
+                .thenComposeAsync(
+                        described -> {
+                            Reading reading = reading(described);
+                            readings.replace(group, reading);
+                            return measure(List.of(reading));
+                        },
+                        context.thread());
+    }
+
+    private CompletableFuture<List<GroupLag>> newRound() {
+        long began = nanos.getAsLong();
+        return context.inTime(context.groupsHere())
+                .thenComposeAsync(
+                        listed -> listed.map(this::readAndMeasure)
+                                .orElseGet(() -> CompletableFuture.completedFuture(List.of())),
+                        context.thread())
+                .thenApplyAsync(
+                        lags -> {
+                            long now = nanos.getAsLong();
+                            long pause = Math.min(
+                                    PAUSE_FACTOR * (now - began),
+                                    context.settings().restingGroupsFreshFor().toNanos());
+                            staleAtNanos = now
+                                    + Math.max(context.settings().lagFreshFor().toNanos(), pause);
+                            latest = lags;
+                            return lags;
+                        },
+                        context.thread());
+    }
+
+    private CompletableFuture<List<GroupLag>> readAndMeasure(List<GroupListing> listed) {
+        readings.keySet().retainAll(listed.stream().map(GroupListing::group).collect(Collectors.toSet()));
+        List<String> due = due(listed);
+        CompletableFuture<?>[] lanes = new CompletableFuture<?>[ASKED_AT_A_TIME];
+        Arrays.fill(lanes, CompletableFuture.completedFuture(true));
+        for (int i = 0; i < due.size(); i++) {
+            String group = due.get(i);
+            lanes[i % lanes.length] = lanes[i % lanes.length].thenCompose(free -> read(group));
+        }
+        return CompletableFuture.allOf(lanes)
+                .thenComposeAsync(read -> measure(List.copyOf(readings.values())), context.thread());
+    }
+
+    private List<String> due(List<GroupListing> listed) {
+        long now = nanos.getAsLong();
+        List<String> due = new ArrayList<>();
+        List<Reading> resting = new ArrayList<>();
+        for (GroupListing group : listed) {
+            Reading last = readings.get(group.group());
+            if (last == null || !last.rests() || group.phase() != GroupPhase.EMPTY) due.add(group.group());
+            else if (now - last.atNanos()
+                    >= context.settings().restingGroupsFreshFor().toNanos()) resting.add(last);
+        }
+        resting.stream()
+                .sorted(Comparator.comparingLong(reading -> reading.atNanos() - now))
+                .limit(context.settings().restingGroupsAskedMax())
+                .forEach(reading -> due.add(reading.group().getName()));
+        return due;
+    }
+
+    /** A group that does not answer is left out: its former offsets would show a lag that it may not have. */
+    private CompletableFuture<Void> read(String group) {
+        return context.inTime(() -> describe(group))
+                .thenAcceptAsync(
+                        answer -> answer.ifPresentOrElse(
+                                described -> readings.put(group, reading(described)), () -> readings.remove(group)),
+                        context.thread());
+    }
+
+    private CompletionStage<DescribeGroupResponse> describe(String group) {
+        return context.describeGroup()
+                .apply(DescribeGroupRequest.newBuilder().setName(group).build());
+    }
+
+    private Reading reading(DescribeGroupResponse described) {
+        List<ReadPosition> read = described.getOffsetsList().stream()
+                .map(offset -> ReadPosition.newBuilder()
+                        .setTopic(offset.getTopic())
+                        .setPartition(offset.getPartition())
+                        .setOffset(offset.getOffset())
+                        .setDone(offset.getDone())
+                        .build())
+                .toList();
+        Reading before = readings.get(described.getGroup().getName());
+        boolean rests = described.getMembersCount() == 0
+                && before != null
+                && before.positions().equals(read);
+        return new Reading(described.getGroup(), described.getMembersCount(), read, nanos.getAsLong(), rests);
+    }
+
+    private CompletableFuture<List<GroupLag>> measure(List<Reading> groups) {
+        Set<ReadPosition> all =
+                groups.stream().flatMap(group -> group.positions().stream()).collect(Collectors.toSet());
+        return positions
+                .everywhere(all)
+                .thenApplyAsync(
+                        measured -> groups.stream()
+                                .map(group -> lag(group, measured))
+                                .toList(),
+                        context.thread());
+    }
+
+    private static GroupLag lag(Reading reading, Map<ReadPosition, ReadPosition> measured) {
+        Map<String, TopicLag.Builder> topics = new TreeMap<>();
+        for (ReadPosition asked : reading.positions()) {
+            ReadPosition position = measured.getOrDefault(asked, asked);
+            TopicLag.Builder topic = topics.computeIfAbsent(
+                    asked.getTopic(), name -> TopicLag.newBuilder().setTopic(name));
+            topic.addPositions(position)
+                    .setLag(topic.getLag() + position.getLag())
+                    .setLagMs(Math.max(topic.getLagMs(), position.getLagMs()))
+                    .setUnknown(topic.getUnknown() + (position.hasEndOffset() ? 0 : 1));
+        }
+        GroupLag.Builder lag = GroupLag.newBuilder().setGroup(reading.group()).setMembers(reading.members());
+        topics.values().forEach(lag::addTopics);
+        return lag.build();
+    }
+}

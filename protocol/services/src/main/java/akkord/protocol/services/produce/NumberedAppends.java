@@ -1,0 +1,121 @@
+package akkord.protocol.services.produce;
+
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.BatchReader;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.partition.Acks;
+import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.AppendResult.Appended;
+import akkord.protocol.partition.AppendResult.NotAppended;
+import akkord.protocol.partition.BatchBytes;
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.LogAnswer;
+import akkord.protocol.partition.LogReader;
+import akkord.protocol.partition.LogSlice;
+import akkord.protocol.partition.PartitionCommand.Append;
+import akkord.protocol.transaction.TransactionalProducer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Writes batches that their producer has numbered to partitions which this node leads: those of a transaction, and of a stream. They may
+ * come again.
+ */
+final class NumberedAppends {
+
+    private final Executor files;
+    private final int decompressedBytesMax;
+
+    /** @param files where blocking is allowed @param decompressedBytesMax of one batch */
+    NumberedAppends(Executor files, int decompressedBytesMax) {
+        this.files = files;
+        this.decompressedBytesMax = decompressedBytesMax;
+    }
+
+    /** Who writes: whatever way its batches come, they follow each other. */
+    private record Writer(long producerId) {}
+
+    /** @param transactionalId empty: they are not part of a transaction */
+    CompletableFuture<AppendResult> append(
+            LocalPartition to, ByteBuffer batches, String transactionalId, long deadlineMillis) {
+        return appendAll(to, batches, transactionalId, deadlineMillis)
+                .thenCompose(answer -> mayBeHalfThere(batches, answer)
+                        ? appendEach(to, batches, transactionalId, deadlineMillis)
+                        : CompletableFuture.completedFuture(answer));
+    }
+
+    /** Its last leader may have been lost when others had some of the batches: they are not taken together any more. */
+    private static boolean mayBeHalfThere(ByteBuffer batches, AppendResult answer) {
+        return answer instanceof NotAppended not
+                && not.why().code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+                && RecordBatch.sizeInBytes(batches, batches.position()) < batches.remaining();
+    }
+
+    /** One after the other, up to the first that is refused. Others may write in between, so that one offset says nothing. */
+    private CompletableFuture<AppendResult> appendEach(
+            LocalPartition to, ByteBuffer batches, String transactionalId, long deadlineMillis) {
+        CompletableFuture<AppendResult> last = CompletableFuture.completedFuture(new Appended(-1, -1, -1));
+        for (int at = batches.position(); at < batches.limit(); at += RecordBatch.sizeInBytes(batches, at)) {
+            ByteBuffer batch = batches.slice(at, RecordBatch.sizeInBytes(batches, at));
+            last = last.thenCompose(before -> before instanceof NotAppended
+                    ? CompletableFuture.completedFuture(before)
+                    : appendAll(to, batch, transactionalId, deadlineMillis));
+        }
+        return last.thenApply(answer -> answer instanceof Appended appended
+                ? new Appended(-1, appended.logAppendTimeMillis(), appended.logStartOffset())
+                : answer);
+    }
+
+    private CompletableFuture<AppendResult> appendAll(
+            LocalPartition to, ByteBuffer batches, String transactionalId, long deadlineMillis) {
+        Writer writer = new Writer(RecordBatch.producerId(batches, batches.position()));
+        TransactionalProducer transaction =
+                transactionalId.isEmpty() ? null : new TransactionalProducer(transactionalId, true);
+        CompletableFuture<AppendResult> result = new CompletableFuture<>();
+        // writing moves the buffer's position, and these may be written again
+        BatchBytes bytes = BatchBytes.of(batches.duplicate());
+        to.actor().tell(new Append(bytes, Acks.ALL, deadlineMillis, writer, transaction, result::complete));
+        return result.thenCompose(answer -> answer instanceof Appended appended && isRepeated(batches, appended)
+                ? CompletableFuture.supplyAsync(() -> checked(to, batches, appended), files)
+                : CompletableFuture.completedFuture(answer));
+    }
+
+    /** The partition has given the batches the offset that came next, but they lie elsewhere. */
+    private static boolean isRepeated(ByteBuffer batches, Appended appended) {
+        return appended.baseOffset() >= 0
+                && appended.baseOffset() != RecordBatch.baseOffset(batches, batches.position());
+    }
+
+    /** A client that gives two requests the same place in its transaction must not lose the second. */
+    private AppendResult checked(LocalPartition at, ByteBuffer sent, Appended appended) {
+        LogReader log = at.view().log();
+        if (log == null) return appended;
+        LogAnswer<Boolean> isSame = LogAnswer.of(at, () -> isSame(log, sent, appended.baseOffset()));
+        // what cannot be read any more was written all the same
+        if (!(isSame instanceof LogAnswer.Given<Boolean> given) || given.value()) return appended;
+        return new NotAppended(new Refusal(
+                ErrorCode.INVALID_REQUEST,
+                "another request was written at this place of the transaction: give each the transaction as the answer to the"
+                        + " one before had it"));
+    }
+
+    private boolean isSame(LogReader log, ByteBuffer sent, long baseOffset) throws IOException {
+        try (LogSlice slice = log.read(baseOffset, Long.MAX_VALUE, sent.remaining(), true)) {
+            ByteBuffer there = ByteBuffer.allocate(slice.length());
+            slice.copyTo(there);
+            BatchReader written = new BatchReader(there.flip(), decompressedBytesMax);
+            BatchReader again = new BatchReader(sent.duplicate(), decompressedBytesMax);
+            while (again.next() && written.next()) {
+                boolean isSame = Objects.equals(again.key(), written.key())
+                        && Objects.equals(again.value(), written.value())
+                        && again.headers().equals(written.headers());
+                if (!isSame) return false;
+            }
+            return true;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package akkord.protocol.services.produce;
+
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.grpc.v1.BatchesAppended;
+import akkord.protocol.grpc.v1.BatchesPart;
+import akkord.protocol.grpc.v1.Peers;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
+import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.AppendResult.Appended;
+import akkord.protocol.partition.AppendResult.NotAppended;
+import akkord.protocol.services.common.GrpcStatuses;
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Writes what other nodes pass on. What it may hold at a time it has for itself: two nodes that wait for each other's clients
+ * would wait for ever.
+ */
+public final class PeersService implements Peers {
+
+    private final ProduceCall produce;
+    private final InFlightBytes inFlight;
+
+    /** Requests of one node that may wait for a partition. */
+    private final int waitingMax;
+
+    public PeersService(ProduceCall produce, ProduceSettings settings, MemoryBudget memory) {
+        this.produce = produce;
+        this.inFlight = new InFlightBytes(
+                Math.min(settings.inFlightBytesMax(), memory.limits().max(Pool.FORWARDED)),
+                settings.waitingMax(),
+                memory.open(Pool.FORWARDED)::set);
+        this.waitingMax = settings.waitingMax();
+    }
+
+    @Override
+    public Source<BatchesAppended, NotUsed> append(Source<BatchesPart, NotUsed> in) {
+        return in.statefulMapConcat(() -> new Parts()::take)
+                .mapAsync(1, this::begin)
+                .mapAsyncUnordered(PeerLink.PARTITIONS_MAX * waitingMax, pending -> pending.answer);
+    }
+
+    /** On its way to its partition, in the order of the stream. */
+    private record PendingAppend(CompletionStage<BatchesAppended> answer) {}
+
+    private CompletionStage<PendingAppend> begin(ForwardedRequest request) {
+        int bytes = request.batches.size();
+        return inFlight.take(bytes).handle((turn, refused) -> {
+            if (refused != null)
+                return new PendingAppend(CompletableFuture.completedFuture(
+                        answer(request, new NotAppended(GrpcStatuses.refusal(refused)))));
+            return new PendingAppend(append(request).handle((result, failure) -> {
+                inFlight.giveBack(bytes);
+                return answer(request, failure == null ? result : new NotAppended(GrpcStatuses.refusal(failure)));
+            }));
+        });
+    }
+
+    private CompletionStage<AppendResult> append(ForwardedRequest request) {
+        try {
+            return produce.append(request.head, ByteBuffer.wrap(request.batches.toByteArray()));
+        } catch (RuntimeException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
+    }
+
+    private static BatchesAppended answer(ForwardedRequest request, AppendResult result) {
+        BatchesAppended.Builder answer =
+                BatchesAppended.newBuilder().setNumber(request.head.getNumber()).setBaseOffset(-1);
+        if (result instanceof Appended appended)
+            answer.setBaseOffset(appended.baseOffset()).setAppendTimeMs(appended.logAppendTimeMillis());
+        else if (result instanceof NotAppended not) {
+            Refusal why = not.why();
+            answer.setError(GrpcStatuses.failure(why));
+        }
+        return answer.build();
+    }
+
+    /** A whole request. */
+    private record ForwardedRequest(BatchesPart head, ByteString batches) {}
+
+    /** The parts of the request that is coming in. */
+    private static final class Parts {
+        private BatchesPart head = BatchesPart.getDefaultInstance();
+        private ByteString batches = ByteString.EMPTY;
+
+        List<ForwardedRequest> take(BatchesPart part) {
+            if (batches.isEmpty()) head = part.toBuilder().clearBatches().build();
+            batches = batches.concat(part.getBatches());
+            if (batches.size() < head.getSize()) return List.of();
+            ForwardedRequest whole = new ForwardedRequest(head, batches);
+            batches = ByteString.EMPTY;
+            return List.of(whole);
+        }
+    }
+}

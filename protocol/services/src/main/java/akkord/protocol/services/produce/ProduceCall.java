@@ -1,0 +1,272 @@
+package akkord.protocol.services.produce;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.controller.ProducerIds;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.BatchesPart;
+import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.FeatureLevel;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.partition.Acks;
+import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.BatchBytes;
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.common.LeaderWatch;
+import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.topic.TopicCreation;
+import akkord.protocol.services.transaction.TransactionPosition;
+import akkord.protocol.services.transaction.TransactionsSettings;
+import akkord.protocol.services.transaction.WritingCall;
+import akkord.protocol.time.SteadyTime;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one request's records: sorted by partition, a message to each partition, one answer for all. */
+public final class ProduceCall {
+
+    private static final int TIMEOUT_MILLIS_DEFAULT = 30_000;
+
+    /** Mostly this node has some; else a controller must be there. */
+    private static final Duration ID_WITHIN = Duration.ofSeconds(1);
+
+    /** For this node's metadata to become as new as the metadata that a transaction began with. */
+    private static final Duration IMAGE_WITHIN = Duration.ofSeconds(5);
+
+    private final ProduceSettings settings;
+    private final TopicCreation creation;
+    private final TopicConfigs configs;
+    private final LocalLeaders led;
+    private final RemoteProduce elsewhere;
+    private final Executor answering;
+    private final NumberedAppends numbered;
+    private final TransactionsSettings transactions;
+    private final MetadataCache metadata;
+    private final ProducerIds ids;
+    private final KeylessTurns turns = new KeylessTurns();
+    private final SharedProducer shared = new SharedProducer(this::producer);
+
+    public ProduceCall(ActorSystem<?> system, ProduceContext context) {
+        this.settings = context.settings();
+        this.creation = context.creation();
+        this.configs = context.configs();
+        this.led = context.leaders();
+        this.elsewhere = new RemoteProduce(
+                context.peers(), new LeaderWatch(context.metadata(), led, system.executionContext()), settings);
+        this.answering = system.executionContext();
+        this.numbered = new NumberedAppends(
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
+                settings.batchDecompressedBytesMax());
+        this.transactions = TransactionsSettings.from(system.settings().config().getConfig("akkord.grpc.transactions"));
+        this.metadata = context.metadata();
+        this.ids = context.ids();
+    }
+
+    /** Fails with a {@link RefusedException} when every part of the request was refused. */
+    public CompletionStage<ProduceResponse> produce(ProduceRequest request) {
+        return start(request, begin(), this::appendSingle).thenCompose(answer -> answer);
+    }
+
+    /** How a call writes a request with acks=all outside of transactions. See {@link StreamProducer#append}. */
+    private interface Appender {
+        CompletableFuture<AppendResult> append(
+                TopicPartition to,
+                ByteBuffer batches,
+                long deadlineMillis,
+                Supplier<CompletableFuture<AppendResult>> attempt);
+    }
+
+    /** A single request is numbered only if it is forwarded, so that it can follow the leader. */
+    private CompletableFuture<AppendResult> appendSingle(
+            TopicPartition to,
+            ByteBuffer batches,
+            long deadlineMillis,
+            Supplier<CompletableFuture<AppendResult>> attempt) {
+        if (led.elsewhere(to) == null) return attempt.get();
+        return shared.get()
+                .thenCompose(producer -> appender(producer).append(to, batches, deadlineMillis, attempt))
+                .toCompletableFuture();
+    }
+
+    private static Appender appender(@Nullable StreamProducer producer) {
+        return producer == null ? (to, batches, deadlineMillis, attempt) -> attempt.get() : producer::append;
+    }
+
+    /** A call that writes, for {@link #start}. */
+    WritingCall begin() {
+        return WritingCall.begin(transactions);
+    }
+
+    /**
+     * Who a stream writes as. Null: nobody gives it an id now, or a node does not take numbered batches from others, since it runs an
+     * older version.
+     */
+    CompletionStage<@Nullable StreamProducer> producer() {
+        CompletableFuture<@Nullable StreamProducer> producer = ids.next()
+                .<@Nullable StreamProducer>thenApply(
+                        id -> FeatureLevel.allKnow(metadata.image().nodes().values(), Feature.TRANSACTIONS)
+                                ? new StreamProducer(id, transactions.retryAfter())
+                                : null)
+                .toCompletableFuture();
+        return producer.completeOnTimeout(null, ID_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(nobody -> null);
+    }
+
+    /**
+     * Completes when the records are on their way to their partitions, with what completes with the answer.
+     *
+     * @param producer who writes outside of transactions; null: nobody who could do so again
+     */
+    CompletionStage<CompletionStage<ProduceResponse>> start(
+            ProduceRequest request, WritingCall call, @Nullable StreamProducer producer) {
+        return start(request, call, appender(producer));
+    }
+
+    private CompletionStage<CompletionStage<ProduceResponse>> start(
+            ProduceRequest request, WritingCall call, Appender appender) {
+        try {
+            Acks acks = check(request);
+            return topic(request).thenApply(topic -> append(topic, request, acks, call, appender));
+        } catch (RefusedException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
+    }
+
+    /** A transaction spreads records by the metadata that it began with, so an older image must catch up first. */
+    private CompletionStage<TopicImage> topic(ProduceRequest request) {
+        String name = request.getTopic();
+        Supplier<CompletionStage<TopicImage>> topic =
+                () -> request.getExistingTopic() ? creation.existing(name) : creation.existingOrNew(name);
+        if (!request.hasTransaction()) return topic.get();
+        long version = TransactionPosition.of(request.getTransaction()).imageVersion();
+        if (metadata.image().version() >= version) return topic.get();
+        return metadata.await(image -> image.version() >= version, IMAGE_WITHIN)
+                .thenComposeAsync(image -> topic.get(), answering);
+    }
+
+    private static Acks check(ProduceRequest request) {
+        if (request.getRecordsCount() == 0)
+            throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request has no records");
+        Acks acks = acks(request.getAcks(), request.getAcksValue());
+        if (request.hasTransaction() && acks != Acks.ALL)
+            throw new RefusedException(
+                    ErrorCode.INVALID_REQUIRED_ACKS, "what is written in a transaction needs ACKS_ALL");
+        return acks;
+    }
+
+    private static Acks acks(akkord.protocol.grpc.v1.Acks said, int value) {
+        return switch (said) {
+            case ACKS_ALL -> Acks.ALL;
+            case ACKS_LEADER -> Acks.LEADER;
+            case ACKS_NONE -> Acks.NONE;
+            case UNRECOGNIZED ->
+                throw new RefusedException(
+                        ErrorCode.INVALID_REQUIRED_ACKS, "there is no acks " + value + ": 0 all, 1 leader, 2 none");
+        };
+    }
+
+    /** Protobuf's uint32 comes as an int: what is above 2^31 would be negative. */
+    private static long timeoutMillis(int said) {
+        return said == 0 ? TIMEOUT_MILLIS_DEFAULT : Integer.toUnsignedLong(said);
+    }
+
+    private CompletionStage<ProduceResponse> append(
+            TopicImage topic, ProduceRequest request, Acks acks, WritingCall call, Appender appender) {
+        TransactionPosition position =
+                request.hasTransaction() ? call.positions().next(request.getTransaction()) : null;
+        int partitions = position == null ? topic.partitions().size() : position.partitions(topic);
+        int keyless = position == null ? nextKeyless(topic) : position.keyless(topic);
+        ProducePlan plan = ProducePlan.of(request, partitions, keyless, configs.of(topic), System.currentTimeMillis());
+        TransactionPosition behind = position == null ? null : position.number(topic, plan.batches());
+        if (behind != null) call.positions().written(behind);
+        long timeoutMillis = timeoutMillis(request.getTimeoutMs());
+        long deadlineMillis = SteadyTime.millis() + timeoutMillis;
+        Duration atMost = settings.answerSlack().plusMillis(timeoutMillis);
+        Map<Integer, CompletableFuture<AppendResult>> results = new LinkedHashMap<>();
+        plan.batches().forEach((number, batches) -> {
+            TopicPartition partition = new TopicPartition(topic.name(), number);
+            Supplier<CompletableFuture<AppendResult>> write = () -> {
+                NodeImage leader = request.getOnlyHere() ? null : led.elsewhere(partition);
+                return leader == null
+                        ? send(
+                                partition,
+                                batches,
+                                acks,
+                                deadlineMillis,
+                                request.getTransaction().getTransactionalId())
+                        : elsewhere.produce(leader, request, plan, number, atMost);
+            };
+            CompletableFuture<AppendResult> result;
+            if (acks != Acks.ALL || request.getOnlyHere()) result = write.get();
+            else if (position != null) result = call.appends().append(partition, deadlineMillis, write);
+            else result = appender.append(partition, batches, deadlineMillis, write);
+            results.put(number, result);
+        });
+        return CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
+                .orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApplyAsync(all -> new ProduceAnswer(request, plan, acks, results, behind).response(), answering);
+    }
+
+    /** What another node passes on; nothing but the partition is asked, which may refuse. */
+    CompletableFuture<AppendResult> append(BatchesPart head, ByteBuffer batches) {
+        Acks acks = acks(head.getAcks(), head.getAcksValue());
+        long deadlineMillis = SteadyTime.millis() + timeoutMillis(head.getTimeoutMs());
+        TopicPartition partition = new TopicPartition(head.getTopic(), head.getPartition());
+        return send(partition, batches, acks, deadlineMillis, head.getTransactionalId());
+    }
+
+    /** @param transactionalId empty: not in a transaction */
+    private CompletableFuture<AppendResult> send(
+            TopicPartition partition, ByteBuffer batches, Acks acks, long deadlineMillis, String transactionalId) {
+        LocalPartition local;
+        try {
+            local = led.partition(partition);
+        } catch (RefusedException refused) {
+            return CompletableFuture.completedFuture(new AppendResult.NotAppended(refused.refusal()));
+        }
+        if (RecordBatch.producerId(batches, batches.position()) >= 0)
+            return numbered.append(local, batches, transactionalId, deadlineMillis);
+        CompletableFuture<AppendResult> result = new CompletableFuture<>();
+        local.actor().tell(new PartitionCommand.Append(BatchBytes.of(batches), acks, deadlineMillis, result::complete));
+        return result;
+    }
+
+    /** One partition after the other, those first that this node can write to; a request is a batch. */
+    private int nextKeyless(TopicImage topic) {
+        int partitions = topic.partitions().size();
+        int turn = turns.next(topic.id(), partitions);
+        for (int i = 0; i < partitions; i++) {
+            int candidate = (turn + i) % partitions;
+            if (led.find(new TopicPartition(topic.name(), candidate)) != null) return candidate;
+        }
+        return turn;
+    }
+
+    /** The answer in a stream to a request that failed as a whole. */
+    static ProduceResponse refused(ProduceRequest request, Throwable failure) {
+        Refusal refusal = GrpcStatuses.refusal(failure);
+        return ProduceResponse.newBuilder()
+                .setCorrelationId(request.getCorrelationId())
+                .setError(GrpcStatuses.failure(refusal))
+                .build();
+    }
+}

@@ -1,0 +1,18 @@
+package akkord.protocol.services.produce;
+
+import akkord.protocol.controller.ProducerIds;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.services.access.PeerPorts;
+import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.topic.TopicCreation;
+
+/** What writing needs of its node and of the door. */
+public record ProduceContext(
+        MetadataCache metadata,
+        LocalLeaders leaders,
+        TopicCreation creation,
+        TopicConfigs configs,
+        ProducerIds ids,
+        PeerPorts peers,
+        ProduceSettings settings) {}

@@ -1,0 +1,34 @@
+package akkord.protocol.services.produce;
+
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.grpc.v1.Producer;
+import java.util.concurrent.CompletionStage;
+
+/** The calls of clients that write. Single requests and streams share one bound on the bytes that are held. */
+public final class ProducerService implements Producer {
+
+    private final ProduceCall produce;
+    private final InFlightBytes inFlight;
+    private final ProduceStreamCall stream;
+
+    public ProducerService(ProduceCall produce, ProduceSettings settings) {
+        this.produce = produce;
+        this.inFlight = new InFlightBytes(settings.inFlightBytesMax(), settings.waitingMax());
+        this.stream = new ProduceStreamCall(produce, inFlight, settings.inFlightMax());
+    }
+
+    @Override
+    public CompletionStage<ProduceResponse> produce(ProduceRequest in) {
+        int bytes = in.getSerializedSize();
+        return inFlight.take(bytes)
+                .thenCompose(turn -> produce.produce(in).whenComplete((response, failure) -> inFlight.giveBack(bytes)));
+    }
+
+    @Override
+    public Source<ProduceResponse, NotUsed> produceStream(Source<ProduceRequest, NotUsed> in) {
+        return stream.produceStream(in);
+    }
+}

@@ -1,0 +1,37 @@
+package akkord.protocol.services.produce;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's one producer for single requests that it forwards. Their sequence numbers let it retry them at a new leader. A
+ * producer for each request would fill the partitions' tables of producers. Any thread.
+ */
+final class SharedProducer {
+
+    /** A producer keeps state for deleted topics, too, so it is replaced when it has written to this many partitions. */
+    private static final int PARTITIONS_MAX = 50_000;
+
+    private final Supplier<CompletionStage<@Nullable StreamProducer>> create;
+    private @Nullable CompletableFuture<@Nullable StreamProducer> current;
+    private boolean creationFailed;
+
+    /** @param create completes with null if there is no producer id now, and never fails */
+    SharedProducer(Supplier<CompletionStage<@Nullable StreamProducer>> create) {
+        this.create = create;
+    }
+
+    /** Completes with null if there is no producer now. After one failure, requests do not wait for the next try. */
+    synchronized CompletionStage<@Nullable StreamProducer> get() {
+        if (current != null && current.isDone()) {
+            StreamProducer producer = current.join();
+            creationFailed = producer == null;
+            if (producer == null || producer.isExhausted() || producer.partitionCount() > PARTITIONS_MAX)
+                current = null;
+        }
+        if (current == null) current = create.get().toCompletableFuture();
+        return creationFailed && !current.isDone() ? CompletableFuture.completedFuture(null) : current;
+    }
+}

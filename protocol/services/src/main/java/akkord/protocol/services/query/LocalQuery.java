@@ -1,0 +1,186 @@
+package akkord.protocol.services.query;
+
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.javadsl.Source;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.FoundRecord;
+import akkord.protocol.grpc.v1.QueryProgress;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.LogAnswer;
+import akkord.protocol.partition.LogReader;
+import akkord.protocol.partition.LogReader.TimestampedOffset;
+import akkord.protocol.partition.PartitionView;
+import akkord.protocol.search.Conditions;
+import akkord.protocol.search.Hit;
+import akkord.protocol.search.PartitionSearch;
+import akkord.protocol.search.SearchStep;
+import akkord.protocol.time.SpareTime;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks through a partition that this node leads: a step at a time, on the threads kept for that, and only while its client has room
+ * for what is found. It fails when this node does not lead any more; whoever asks goes on with the next leader.
+ */
+final class LocalQuery {
+
+    private final QueryContext context;
+    private final SpareTime spareTime;
+    private final TopicPartition partition;
+    private final TopicId topicId;
+    private final QueryRequest request;
+    private final Conditions conditions;
+    private volatile boolean isWanted = true;
+    private @Nullable PartitionSearch search;
+    private long left;
+
+    private LocalQuery(
+            QueryContext context,
+            SpareTime spareTime,
+            TopicPartition partition,
+            TopicId topicId,
+            QueryRequest request) {
+        this.context = context;
+        this.spareTime = spareTime;
+        this.partition = partition;
+        this.topicId = topicId;
+        this.request = request;
+        this.conditions = QueryConditions.of(request);
+        this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
+    }
+
+    /** @param request whose other partitions are left out */
+    static Source<QueryResponse, NotUsed> source(
+            QueryContext context,
+            SpareTime spareTime,
+            TopicPartition partition,
+            TopicId topicId,
+            QueryRequest request) {
+        return Source.lazySource(() -> {
+                    LocalQuery query = new LocalQuery(context, spareTime, partition, topicId, request);
+                    return Source.unfoldAsync(false, query::next).watchTermination((ignored, ended) -> {
+                        ended.whenComplete((done, failure) -> query.isWanted = false);
+                        return NotUsed.getInstance();
+                    });
+                })
+                .mapMaterializedValue(ignored -> NotUsed.getInstance());
+    }
+
+    private CompletionStage<Optional<Pair<Boolean, QueryResponse>>> next(boolean isOver) {
+        if (isOver) return CompletableFuture.completedFuture(Optional.empty());
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    LocalPartition local = context.leaders().partition(partition);
+                    QueryResponse answer =
+                            LogAnswer.of(local, () -> step(local)).orRefuse(partition);
+                    return Optional.of(Pair.create(answer.getProgress(0).getEnd(), answer));
+                },
+                context.readers());
+    }
+
+    private QueryResponse step(LocalPartition local) throws IOException {
+        PartitionView view = local.view();
+        // the first step fixes where the query ends
+        boolean unconfirmed = search == null && !local.lease().confirms(view);
+        LogReader log = view.log();
+        long readable = request.getUncommitted() ? view.highWatermark() : view.lastStableOffset();
+        boolean isToKnowMore =
+                !view.knowsCommittedEnd() || (request.getBelowIsCommitted() && readable < request.getBelowOffset());
+        if (log == null || unconfirmed || isToKnowMore || !view.topicId().equals(topicId))
+            throw new RefusedException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "it is not known yet what is committed of " + partition + "; retry");
+        PartitionSearch known = search == null ? begin(log, view.logStartOffset(), readable) : search;
+        search = known;
+        SearchStep step = new SearchStep(context.settings().answerBytes(), left);
+        long until = System.nanoTime() + context.settings().tellEvery().toNanos();
+        known.next(log, readable, step, new Turn(until)::goesOn);
+        left -= step.hits().size();
+        return answer(log, known, step);
+    }
+
+    private PartitionSearch begin(LogReader log, long start, long readable) throws IOException {
+        long below = request.hasBelowOffset() ? Math.min(request.getBelowOffset(), readable) : readable;
+        long from = request.hasFromOffset() ? Math.max(request.getFromOffset(), start) : start;
+        if (request.hasSinceMs() && from < below)
+            from = Math.max(
+                    from,
+                    log.firstAtOrAfter(request.getSinceMs(), readable)
+                            .map(TimestampedOffset::offset)
+                            .orElse(below));
+        return new PartitionSearch(
+                conditions,
+                request.getNewestFirst(),
+                Math.min(from, below),
+                below,
+                context.settings().readBytes(),
+                context.settings().batchDecompressedBytesMax());
+    }
+
+    /** Of a step: some pieces of the log, with room for others in between. */
+    private final class Turn {
+
+        private final long untilNanos;
+        private long sinceNanos = System.nanoTime();
+
+        Turn(long untilNanos) {
+            this.untilNanos = untilNanos;
+        }
+
+        boolean goesOn() {
+            try {
+                spareTime.worked(System.nanoTime() - sinceNanos);
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+            sinceNanos = System.nanoTime();
+            return isWanted && sinceNanos - untilNanos < 0;
+        }
+    }
+
+    private QueryResponse answer(LogReader log, PartitionSearch now, SearchStep step) throws IOException {
+        QueryResponse.Builder answer = QueryResponse.newBuilder();
+        for (Hit hit : step.hits())
+            answer.addRecords(FoundRecord.newBuilder()
+                    .setTopic(partition.topic())
+                    .setPartition(partition.partition())
+                    .setRecord(record(hit)));
+        boolean isOver = now.isOver() || left == 0;
+        QueryProgress.Builder progress = QueryProgress.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setFromOffset(now.from())
+                .setBelowOffset(now.below())
+                .setBytesLeft(log.sizeBytes(now.from(), now.below()))
+                .setBytesRead(step.bytesRead())
+                .setBytesSkipped(step.bytesSkipped())
+                .setUnreadableBatches(step.unreadableBatches())
+                .setEnd(isOver);
+        if (request.getNewestFirst() && !now.isOver())
+            log.maxTimestamp(now.below()).ifPresent(latest -> progress.setLatestLeftMs(latest.timestampMillis()));
+        return answer.addProgress(progress).build();
+    }
+
+    private static FetchedRecord record(Hit hit) {
+        FetchedRecord.Builder record =
+                FetchedRecord.newBuilder().setOffset(hit.offset()).setTimestampMs(hit.timestampMillis());
+        if (hit.key() != null) record.setKey(hit.key());
+        if (hit.value() != null) record.setValue(hit.value());
+        hit.headers().forEach(header -> {
+            var copy = record.addHeadersBuilder().setName(header.name().toStringUtf8());
+            if (header.value() != null) copy.setValue(header.value());
+        });
+        return record.build();
+    }
+}

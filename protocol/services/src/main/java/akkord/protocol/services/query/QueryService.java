@@ -1,0 +1,125 @@
+package akkord.protocol.services.query;
+
+import akka.NotUsed;
+import akka.grpc.GrpcServiceException;
+import akka.stream.javadsl.Source;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.QueriedTopic;
+import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.time.SpareTime;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+
+/** Takes queries, has each partition looked through, and gives what is found in one stream. */
+public final class QueryService implements Query {
+
+    private final QueryContext context;
+    private final SpareTime spareTime = new SpareTime();
+    private final Semaphore running;
+
+    public QueryService(QueryContext context) {
+        this.context = context;
+        this.running = new Semaphore(context.settings().runningMax());
+    }
+
+    @Override
+    public Source<QueryResponse, NotUsed> query(QueryRequest in) {
+        check(in);
+        List<TopicPartition> partitions = partitions(in);
+        // Fixed here, because pages are read later and must not come from a new topic of the same name.
+        Map<String, TopicId> ids = new HashMap<>();
+        for (QueriedTopic topic : in.getTopicsList())
+            ids.put(topic.getName(), context.leaders().topic(topic.getName()).id());
+        PartitionSource source = (partition, request, leaderWithin) -> {
+            TopicId id = Objects.requireNonNull(ids.get(partition.topic()));
+            return in.getOnlyHere()
+                    ? LocalQuery.source(context, spareTime, partition, id, request)
+                    : PartitionQuery.source(context, spareTime, partition, id, request, leaderWithin);
+        };
+        // the node that the client has asked counts it
+        if (in.getOnlyHere()) return together(in, partitions, source);
+        // An older leader would ignore these fields, and miss records without an error.
+        if (in.getIgnoreCase() || in.getUncommitted())
+            Feature.QUERY_OPTIONS
+                    .refusalAt(context.metadata().image().featureLevel())
+                    .ifPresent(why -> {
+                        throw new RefusedException(why);
+                    });
+        return counted(together(in, partitions, source));
+    }
+
+    private static void check(QueryRequest in) {
+        if (in.getTopicsCount() == 0) throw wrong("the query names no topic");
+        if (in.hasSinceMs() && in.hasUntilMs() && in.getSinceMs() >= in.getUntilMs())
+            throw wrong("nothing is both since " + in.getSinceMs() + " and before " + in.getUntilMs());
+        if (in.hasFromOffset() && in.hasBelowOffset() && in.getFromOffset() >= in.getBelowOffset())
+            throw wrong("no offset is both " + in.getFromOffset() + " or above and below " + in.getBelowOffset());
+    }
+
+    private static RefusedException wrong(String sentence) {
+        return new RefusedException(ErrorCode.INVALID_REQUEST, sentence);
+    }
+
+    private List<TopicPartition> partitions(QueryRequest in) {
+        Set<TopicPartition> all = new LinkedHashSet<>();
+        for (QueriedTopic topic : in.getTopicsList()) {
+            int count = context.leaders().topic(topic.getName()).partitions().size();
+            List<Integer> wanted = topic.getPartitionsCount() > 0
+                    ? topic.getPartitionsList()
+                    : IntStream.range(0, count).boxed().toList();
+            for (int partition : wanted) {
+                if (partition < 0 || partition >= count)
+                    throw new RefusedException(
+                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                            "topic \"" + topic.getName() + "\" has no partition " + partition + ": it has " + count
+                                    + ", numbered from 0");
+                all.add(new TopicPartition(topic.getName(), partition));
+            }
+        }
+        return new ArrayList<>(all);
+    }
+
+    private Source<QueryResponse, NotUsed> together(
+            QueryRequest in, List<TopicPartition> partitions, PartitionSource source) {
+        QuerySettings settings = context.settings();
+        if (in.getNewestFirst() && partitions.size() > settings.sortedPartitionsMax())
+            return PagedQuery.source(in, partitions, source, settings);
+        List<Source<QueryResponse, NotUsed>> each = partitions.stream()
+                .map(partition -> source.of(partition, in, settings.leaderWithin()))
+                .toList();
+        Source<QueryResponse, NotUsed> all = in.getNewestFirst()
+                ? NewestFirst.of(each)
+                : Source.from(each).flatMapMerge(settings.partitionsAtATime(), one -> one);
+        // unsigned: more than there ever are is as good as all
+        return in.getMaxRecords() <= 0 ? all : FirstRecords.of(all, in.getMaxRecords());
+    }
+
+    private Source<QueryResponse, NotUsed> counted(Source<QueryResponse, NotUsed> query) {
+        return Source.lazySource(() -> {
+                    if (!running.tryAcquire())
+                        throw new GrpcServiceException(Status.RESOURCE_EXHAUSTED.withDescription("this node runs "
+                                + context.settings().runningMax()
+                                + " queries, as many as it may (akkord.grpc.query.running-max): ask again when one"
+                                + " has ended, or another node"));
+                    return query.watchTermination((ignored, ended) -> {
+                        ended.whenComplete((done, failure) -> running.release());
+                        return NotUsed.getInstance();
+                    });
+                })
+                .mapMaterializedValue(ignored -> NotUsed.getInstance());
+    }
+}

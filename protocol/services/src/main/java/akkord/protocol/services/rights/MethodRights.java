@@ -1,0 +1,178 @@
+package akkord.protocol.services.rights;
+
+import static akkord.protocol.security.Operation.ALTER;
+import static akkord.protocol.security.Operation.ALTER_CONFIGS;
+import static akkord.protocol.security.Operation.DELETE;
+import static akkord.protocol.security.Operation.DESCRIBE;
+import static akkord.protocol.security.Operation.DESCRIBE_CONFIGS;
+import static akkord.protocol.security.Operation.READ;
+import static akkord.protocol.security.Operation.WRITE;
+import static akkord.protocol.security.QuotaKind.CONSUMER_BYTE_RATE;
+import static akkord.protocol.security.QuotaKind.PRODUCER_BYTE_RATE;
+import static akkord.protocol.security.ResourceType.GROUP;
+import static akkord.protocol.security.ResourceType.TOPIC;
+import static akkord.protocol.security.ResourceType.TRANSACTIONAL_ID;
+
+import akkord.protocol.grpc.v1.AbortTransactionRequest;
+import akkord.protocol.grpc.v1.AddPartitionsRequest;
+import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.BeginTransactionRequest;
+import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
+import akkord.protocol.grpc.v1.CommitTransactionRequest;
+import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteTopicRequest;
+import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.DescribeTransactionRequest;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.NewGroupOffset;
+import akkord.protocol.grpc.v1.PartitionFetch;
+import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.QueriedTopic;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
+import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.services.rights.MethodRow.Audience;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * What every gRPC method needs: the same as the Kafka request that does the same. A method without a row is refused to everybody.
+ * Rights are checked before anything is looked up, so a refusal does not tell whether the thing exists.
+ */
+public final class MethodRights {
+    private static final Map<String, MethodRow> ROWS = table(
+            row("Producer/Produce").restricts(RequestChecks::produce).counts(PRODUCER_BYTE_RATE),
+            row("Producer/ProduceStream").restricts(RequestChecks::produce).counts(PRODUCER_BYTE_RATE),
+            row("Peers/Append").openTo(Audience.NODES).counts(PRODUCER_BYTE_RATE),
+            // reading
+            row("Fetch/Fetch")
+                    .needsEach(READ, TOPIC, FetchRequest::getPartitionsList, PartitionFetch::getTopic)
+                    .counts(CONSUMER_BYTE_RATE),
+            row("Fetch/FetchStream")
+                    .needsEach(READ, TOPIC, FetchRequest::getPartitionsList, PartitionFetch::getTopic)
+                    .counts(CONSUMER_BYTE_RATE),
+            row("Query/Query")
+                    .needsEach(READ, TOPIC, QueryRequest::getTopicsList, QueriedTopic::getName)
+                    .counts(CONSUMER_BYTE_RATE),
+            row("Consumer/Consume")
+                    .checks(RequestChecks::consume)
+                    .shows(VisibleParts::consumed)
+                    .counts(CONSUMER_BYTE_RATE),
+            // topics
+            row("Topics/Create")
+                    .checks(RequestChecks::createTopic)
+                    .shows(VisibleParts::createdTopic)
+                    .mutates((CreateTopicRequest in, PartitionCounts counts) ->
+                            in.getValidateOnly() ? 0 : counts.created(in.getPartitions())),
+            row("Topics/List").shows(VisibleParts::topics),
+            row("Topics/Describe")
+                    .needs(DESCRIBE, TOPIC, DescribeTopicRequest::getName)
+                    .shows(VisibleParts::describedTopic),
+            row("Topics/Delete")
+                    .checks(RequestChecks::deleteTopic)
+                    .mutates((DeleteTopicRequest in, PartitionCounts counts) -> counts.deleted(in.getName())),
+            row("Topics/AlterConfig")
+                    .needs(ALTER_CONFIGS, TOPIC, AlterTopicConfigRequest::getName)
+                    .shows(VisibleParts::alteredTopic),
+            row("Topics/AddPartitions")
+                    .needs(ALTER, TOPIC, AddPartitionsRequest::getName)
+                    .shows(VisibleParts::grownTopic)
+                    .mutates((AddPartitionsRequest in, PartitionCounts counts) ->
+                            in.getValidateOnly() ? 0 : counts.added(in.getName(), in.getTotal())),
+            row("Topics/DeleteRecords").needs(DELETE, TOPIC, DeleteRecordsRequest::getName),
+            // groups
+            row("Groups/List").shows(VisibleParts::groups),
+            row("Groups/Describe")
+                    .needs(DESCRIBE, GROUP, DescribeGroupRequest::getName)
+                    .shows(VisibleParts::group),
+            row("Groups/SetOffsets")
+                    .needs(READ, GROUP, SetGroupOffsetsRequest::getName)
+                    .needsEach(READ, TOPIC, SetGroupOffsetsRequest::getOffsetsList, NewGroupOffset::getTopic),
+            row("Groups/Delete").needs(DELETE, GROUP, DeleteGroupRequest::getName),
+            // transactions
+            row("Transactions/Begin").needs(WRITE, TRANSACTIONAL_ID, BeginTransactionRequest::getTransactionalId),
+            row("Transactions/CommitOffsets")
+                    .needs(WRITE, TRANSACTIONAL_ID, idOf(CommitTransactionOffsetsRequest::getTransaction))
+                    .needs(READ, GROUP, CommitTransactionOffsetsRequest::getGroup)
+                    .needsEach(READ, TOPIC, CommitTransactionOffsetsRequest::getPositionsList, Position::getTopic),
+            row("Transactions/Commit").needs(WRITE, TRANSACTIONAL_ID, idOf(CommitTransactionRequest::getTransaction)),
+            row("Transactions/Abort").needs(WRITE, TRANSACTIONAL_ID, idOf(AbortTransactionRequest::getTransaction)),
+            row("Transactions/List").shows(VisibleParts::transactions),
+            row("Transactions/Describe")
+                    .needs(DESCRIBE, TRANSACTIONAL_ID, DescribeTransactionRequest::getTransactionalId)
+                    .shows(VisibleParts::transaction),
+            row("Transactions/ListOpen")
+                    .needs(READ, TOPIC, ListOpenTransactionsRequest::getTopic)
+                    .shows(VisibleParts::openTransactions),
+            row("Transactions/ForceAbort").checks(RequestChecks::forceAbort),
+            // the cluster
+            row("Cluster/Describe").shows(VisibleParts::cluster),
+            row("Cluster/Watch").needsOnCluster(DESCRIBE).shows(VisibleEvents::event),
+            row("Cluster/RemoveNode").needsOnCluster(ALTER),
+            row("Cluster/DescribeFolders").needsOnCluster(DESCRIBE).shows(VisibleParts::folders),
+            row("Cluster/MoveReplica").needsOnCluster(ALTER),
+            row("Cluster/DescribeConfig").needsOnCluster(DESCRIBE_CONFIGS),
+            row("Cluster/AlterConfig").needsOnCluster(ALTER_CONFIGS).shows(VisibleParts::nodeConfig),
+            row("Cluster/CanStop").needsOnCluster(DESCRIBE).shows(VisibleParts::stopReasons),
+            row("Features/Describe").needsOnCluster(DESCRIBE),
+            row("Features/Upgrade").needsOnCluster(ALTER),
+            row("Balance/Describe").needsOnCluster(DESCRIBE).shows(VisibleParts::plan),
+            row("Balance/Start").needsOnCluster(ALTER).shows(VisibleParts::plan),
+            row("Balance/Pause").needsOnCluster(ALTER).shows(VisibleParts::plan),
+            row("Balance/Resume").needsOnCluster(ALTER).shows(VisibleParts::plan),
+            row("Balance/Drain").needsOnCluster(ALTER).shows(VisibleParts::plan),
+            row("Balance/Undrain").needsOnCluster(ALTER).shows(VisibleParts::plan),
+            row("Balance/Unpin").needsOnCluster(ALTER).shows(VisibleParts::plan),
+            // backups show and change everything: they are for those who could give themselves any ACL
+            row("Backups/Hold").needsOnCluster(ALTER),
+            row("Backups/ListUnfinished").needsOnCluster(ALTER),
+            row("Backups/DescribeContents").needsOnCluster(ALTER),
+            row("Backups/ListLogEnds").needsOnCluster(ALTER),
+            row("Backups/ReadBatches").needsOnCluster(ALTER),
+            row("Backups/RestoreGroup").needsOnCluster(ALTER),
+            row("Backups/RestoreSettings").needsOnCluster(ALTER),
+            // metrics
+            row("Monitor/Scrape").checks(MonitorRights::scrape),
+            row("Monitor/MeasureNodes").needsOnCluster(DESCRIBE).shows(MonitorRights::nodes),
+            row("Monitor/MeasureTopics").checks(MonitorRights::namedTopic).shows(MonitorRights::topics),
+            row("Monitor/MeasureGroups").checks(MonitorRights::namedGroup).shows(MonitorRights::groups),
+            row("Monitor/MeasurePositions").openTo(Audience.NODES),
+            // users, ACLs and quotas
+            row("Security/SetUser").needsOnCluster(ALTER),
+            row("Security/ListUsers").needsOnCluster(DESCRIBE),
+            row("Security/RemoveUser").needsOnCluster(ALTER),
+            row("Security/AddAcls").needsOnCluster(ALTER),
+            row("Security/ListAcls").needsOnCluster(DESCRIBE),
+            row("Security/RemoveAcls").needsOnCluster(ALTER),
+            row("Security/AlterQuota").needsOnCluster(ALTER_CONFIGS),
+            row("Security/ListQuotas").needsOnCluster(DESCRIBE_CONFIGS),
+            // gRPC's own
+            MethodRow.of("grpc.health.v1.Health/Check").openTo(Audience.ANYBODY),
+            MethodRow.of("grpc.health.v1.Health/Watch"),
+            MethodRow.of("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"));
+
+    private MethodRights() {}
+
+    /** By method, as gRPC names it. */
+    public static Map<String, MethodRow> rows() {
+        return ROWS;
+    }
+
+    private static MethodRow row(String method) {
+        return MethodRow.of("akkord.v1." + method);
+    }
+
+    private static <Q> Function<Q, String> idOf(Function<Q, akkord.protocol.grpc.v1.Transaction> transaction) {
+        return request -> transaction.apply(request).getTransactionalId();
+    }
+
+    private static Map<String, MethodRow> table(MethodRow... rows) {
+        return Arrays.stream(rows).collect(Collectors.toUnmodifiableMap(MethodRow::method, row -> row));
+    }
+}

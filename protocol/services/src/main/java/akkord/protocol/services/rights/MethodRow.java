@@ -1,0 +1,114 @@
+package akkord.protocol.services.rights;
+
+import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourceType;
+import akkord.protocol.security.Rights;
+import com.google.protobuf.Message;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One row of {@link MethodRights}. The functions take the messages of the row's method; one for another type fails every call.
+ *
+ * @param method as gRPC names it: {@code akkord.v1.Topics/Create}
+ * @param check of every request; throws a RefusedException, or returns the request as the service may have it
+ * @param filter of every answer; returns what the caller may see of it, null if nothing
+ * @param quota what it counts against besides request time: bytes of requests, bytes of answers, or {@code partitions}
+ * @param partitions that a request would create or delete
+ */
+public record MethodRow(
+        String method,
+        Audience audience,
+        BiFunction<Rights, Message, Message> check,
+        Filter<Message> filter,
+        @Nullable QuotaKind quota,
+        ToLongBiFunction<Message, PartitionCounts> partitions) {
+
+    /** Who gets as far as the check. */
+    public enum Audience {
+        /** Also without credentials. */
+        ANYBODY,
+        USERS,
+        /** Where there is an authorizer: no ACL can allow it. */
+        NODES
+    }
+
+    /** What a caller may see of an answer; null, in a stream, if nothing. */
+    @FunctionalInterface
+    public interface Filter<R> {
+        @Nullable
+        R visible(Rights rights, R answer);
+    }
+
+    /** For every user, until something is added. */
+    static MethodRow of(String method) {
+        return new MethodRow(
+                method,
+                Audience.USERS,
+                (rights, request) -> request,
+                (rights, answer) -> answer,
+                null,
+                (request, counts) -> 0);
+    }
+
+    MethodRow openTo(Audience who) {
+        return new MethodRow(method, who, check, filter, quota, partitions);
+    }
+
+    MethodRow needsOnCluster(Operation operation) {
+        return checks((Rights rights, Message request) -> rights.require(operation, Resource.CLUSTER));
+    }
+
+    <Q extends Message> MethodRow needs(Operation operation, ResourceType type, Function<Q, String> name) {
+        return checks((Rights rights, Q request) -> rights.require(operation, new Resource(type, name.apply(request))));
+    }
+
+    <Q extends Message, P> MethodRow needsEach(
+            Operation operation, ResourceType type, Function<Q, List<P>> parts, Function<P, String> name) {
+        return checks((Rights rights, Q request) -> parts.apply(request).stream()
+                .map(name)
+                .distinct()
+                .forEach(each -> rights.require(operation, new Resource(type, each))));
+    }
+
+    <Q extends Message> MethodRow checks(BiConsumer<Rights, Q> more) {
+        return restricts((Rights rights, Q request) -> {
+            more.accept(rights, request);
+            return request;
+        });
+    }
+
+    @SuppressWarnings("unchecked") // see above
+    <Q extends Message> MethodRow restricts(BiFunction<Rights, Q, Q> more) {
+        return new MethodRow(
+                method,
+                audience,
+                (rights, request) -> more.apply(rights, (Q) check.apply(rights, request)),
+                filter,
+                quota,
+                partitions);
+    }
+
+    @SuppressWarnings("unchecked") // see above
+    <R extends Message> MethodRow shows(Filter<R> visible) {
+        return new MethodRow(method, audience, check, (Filter<Message>) visible, quota, partitions);
+    }
+
+    MethodRow counts(QuotaKind bytes) {
+        return new MethodRow(method, audience, check, filter, bytes, partitions);
+    }
+
+    @SuppressWarnings("unchecked") // see above
+    <Q extends Message> MethodRow mutates(ToLongBiFunction<Q, PartitionCounts> count) {
+        return new MethodRow(method, audience, check, filter, QuotaKind.CONTROLLER_MUTATION_RATE, (ToLongBiFunction<
+                        Message, PartitionCounts>)
+                count);
+    }
+}

@@ -1,0 +1,61 @@
+package akkord.protocol.services.rights;
+
+import akkord.protocol.grpc.v1.AcknowledgedRange;
+import akkord.protocol.grpc.v1.ConsumeRequest;
+import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DeleteTopicRequest;
+import akkord.protocol.grpc.v1.ForceAbortRequest;
+import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
+import java.util.stream.Stream;
+
+/** The needs that depend on what a request says. Each throws a RefusedException. */
+final class RequestChecks {
+    private RequestChecks() {}
+
+    /** Whether the topic exists is not asked here: it may be deleted before the request is written. */
+    static ProduceRequest produce(Rights rights, ProduceRequest request) {
+        if (request.hasTransaction())
+            rights.require(
+                    Operation.WRITE,
+                    Resource.transactionalId(request.getTransaction().getTransactionalId()));
+        Resource topic = Resource.topic(request.getTopic());
+        rights.require(Operation.WRITE, topic);
+        boolean mayCreate = rights.allows(Operation.CREATE, topic) || rights.allows(Operation.CREATE, Resource.CLUSTER);
+        return mayCreate ? request : request.toBuilder().setExistingTopic(true).build();
+    }
+
+    static void consume(Rights rights, ConsumeRequest request) {
+        if (request.hasJoin())
+            rights.require(Operation.READ, Resource.group(request.getJoin().getGroup()));
+        Stream.of(
+                        request.getJoin().getTopicsList().stream(),
+                        request.getCommit().getPositionsList().stream().map(Position::getTopic),
+                        request.getAcknowledge().getRangesList().stream().map(AcknowledgedRange::getTopic))
+                .flatMap(topics -> topics)
+                .distinct()
+                .forEach(topic -> rights.require(Operation.READ, Resource.topic(topic)));
+    }
+
+    static void createTopic(Rights rights, CreateTopicRequest request) {
+        onTopicOrCluster(rights, Operation.CREATE, request.getName());
+    }
+
+    static void deleteTopic(Rights rights, DeleteTopicRequest request) {
+        onTopicOrCluster(rights, Operation.DELETE, request.getName());
+    }
+
+    private static void onTopicOrCluster(Rights rights, Operation operation, String topic) {
+        rights.require(
+                operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : Resource.topic(topic));
+    }
+
+    /** By its id it is what a new producer of that id does; a marker for one that hangs is written around the coordinator. */
+    static void forceAbort(Rights rights, ForceAbortRequest request) {
+        if (request.hasHanging()) rights.require(Operation.ALTER, Resource.CLUSTER);
+        else rights.require(Operation.WRITE, Resource.transactionalId(request.getTransactionalId()));
+    }
+}

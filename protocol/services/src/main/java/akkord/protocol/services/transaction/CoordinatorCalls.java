@@ -1,0 +1,78 @@
+package akkord.protocol.services.transaction;
+
+import akka.actor.typed.ActorRef;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.time.SteadyTime;
+import akkord.protocol.transaction.TransactionAccess;
+import akkord.protocol.transaction.TransactionCommand;
+import akkord.protocol.transaction.TransactionPhase;
+import akkord.protocol.transaction.TransactionReply;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks coordinators of transactional ids, and waits while they are busy with the end of the transaction before. */
+final class CoordinatorCalls {
+
+    private final TransactionAccess coordinators;
+    private final TransactionsSettings settings;
+
+    CoordinatorCalls(TransactionAccess coordinators, TransactionsSettings settings) {
+        this.coordinators = coordinators;
+        this.settings = settings;
+    }
+
+    /** @param why of an answer that is a refusal; fails with it */
+    <R> CompletionStage<R> ask(
+            String transactionalId,
+            Function<R, @Nullable Refusal> why,
+            Function<ActorRef<R>, TransactionCommand> command) {
+        return patiently(() -> coordinators.ask(transactionalId, command), why);
+    }
+
+    /** The same of any question that may be put again. */
+    <R> CompletionStage<R> patiently(Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why) {
+        return patiently(question, why, SteadyTime.millis() + settings.busyMax().toMillis());
+    }
+
+    private <R> CompletionStage<R> patiently(
+            Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why, long deadlineMillis) {
+        return question.get().thenCompose(answer -> {
+            Refusal refusal = why.apply(answer);
+            if (refusal == null) return CompletableFuture.completedFuture(answer);
+            if (refusal.code() != ErrorCode.CONCURRENT_TRANSACTIONS || SteadyTime.millis() >= deadlineMillis)
+                return CompletableFuture.failedFuture(new RefusedException(refusal));
+            return later(() -> patiently(question, why, deadlineMillis));
+        });
+    }
+
+    /** Completes when everybody has heard how the last transaction has ended, or that takes too long or is not known. */
+    CompletionStage<Void> readable(String transactionalId) {
+        long deadlineMillis = SteadyTime.millis() + settings.readableWithin().toMillis();
+        return readable(transactionalId, deadlineMillis).exceptionally(unknown -> null);
+    }
+
+    private CompletionStage<Void> readable(String transactionalId, long deadlineMillis) {
+        return coordinators
+                .<TransactionReply.Described>ask(transactionalId, TransactionCommand.Describe::new)
+                .thenCompose(described -> {
+                    TransactionPhase phase = described.phase();
+                    boolean isTold =
+                            phase != TransactionPhase.PREPARE_COMMIT && phase != TransactionPhase.PREPARE_ABORT;
+                    return isTold || SteadyTime.millis() >= deadlineMillis
+                            ? CompletableFuture.completedFuture(null)
+                            : later(() -> readable(transactionalId, deadlineMillis));
+                });
+    }
+
+    private <R> CompletionStage<R> later(Supplier<CompletionStage<R>> again) {
+        Executor pause = CompletableFuture.delayedExecutor(settings.retryAfter().toMillis(), TimeUnit.MILLISECONDS);
+        return CompletableFuture.supplyAsync(again, pause).thenCompose(answer -> answer);
+    }
+}

@@ -1,7 +1,0 @@
-/**
- * The gRPC service {@code Balance}. Knows the metadata, the controller and the way to the balancer.
- */
-@NullMarked
-package akkord.protocol.door.grpc.balance;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The gRPC service {@code Groups}: lists, describes, resets and deletes groups by asking their coordinators. Members
- * are in {@code consume}.
- */
-@NullMarked
-package akkord.protocol.door.grpc.group;
-
-import org.jspecify.annotations.NullMarked;

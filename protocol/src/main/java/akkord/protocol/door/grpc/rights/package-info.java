@@ -1,8 +1,0 @@
-/**
- * What each gRPC method needs, what its answers may show, and which quota it counts against: the table is
- * {@link akkord.protocol.door.grpc.rights.MethodRights}. Functions of messages and rights only; {@code access} applies them.
- */
-@NullMarked
-package akkord.protocol.door.grpc.rights;
-
-import org.jspecify.annotations.NullMarked;

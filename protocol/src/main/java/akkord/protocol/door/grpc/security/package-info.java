@@ -1,5 +1,0 @@
-/** The gRPC service for users, ACLs and quotas. It translates; the controller decides what is valid. */
-@NullMarked
-package akkord.protocol.door.grpc.security;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,114 @@
+package akkord.protocol.door.grpc;
+
+import akka.actor.typed.ActorSystem;
+import akkord.protocol.balance.BalanceAccess;
+import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.LiveSettings;
+import akkord.protocol.controller.ControllerAccess;
+import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.group.GroupAccess;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.StopRisk;
+import akkord.protocol.partition.LocalPartitions;
+import akkord.protocol.partition.LogFolders;
+import akkord.protocol.services.access.DoorSecurity;
+import akkord.protocol.services.access.PeerPorts;
+import akkord.protocol.services.cluster.ClusterContext;
+import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.topic.TopicContext;
+import akkord.protocol.share.ShareAccess;
+import akkord.protocol.share.ShareOffsets;
+import akkord.protocol.transaction.TransactionAccess;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/** What the door sees of the node behind it. Each subject is given its own part only. */
+public record DoorContext(
+        int nodeId,
+        LocalPartitions partitions,
+        MetadataCache metadata,
+        ControllerAccess controller,
+        GroupAccess groups,
+        ShareAccess shares,
+        TransactionAccess transactions,
+        ClusterEvents events,
+        LiveSettings settings,
+        LogFolders folders,
+        String version,
+        BalanceAccess balance,
+        DoorSecurity security,
+        Supplier<Set<Integer>> journalVoters) {
+
+    /** Of a node without a balancer, TLS, credentials, ACLs and quotas. */
+    public DoorContext(
+            int nodeId,
+            LocalPartitions partitions,
+            MetadataCache metadata,
+            ControllerAccess controller,
+            GroupAccess groups,
+            ShareAccess shares,
+            TransactionAccess transactions,
+            ClusterEvents events,
+            LiveSettings settings,
+            LogFolders folders,
+            String version) {
+        this(
+                nodeId,
+                partitions,
+                metadata,
+                controller,
+                groups,
+                shares,
+                transactions,
+                events,
+                settings,
+                folders,
+                version,
+                BalanceAccess.NONE,
+                DoorSecurity.OPEN,
+                Set::of);
+    }
+
+    LocalLeaders leaders() {
+        return new LocalLeaders(nodeId, partitions, metadata);
+    }
+
+    TopicContext forTopics(DoorSettings door) {
+        return new TopicContext(
+                nodeId,
+                partitions,
+                metadata,
+                controller,
+                leaders(),
+                settings,
+                door.topicServesWithin(),
+                door.topicServesCheckInterval());
+    }
+
+    ClusterContext forCluster() {
+        return new ClusterContext(nodeId, partitions, metadata, controller, events, folders, version, stopRisks());
+    }
+
+    /** The reasons not to stop a node now, by its id. */
+    public IntFunction<List<StopRisk>> stopRisks() {
+        TopicConfigs configs = new TopicConfigs(settings);
+        return node -> StopRisk.of(node, metadata.image(), journalVoters.get(), topic -> configs.of(topic)
+                .minInsyncReplicas());
+    }
+
+    ShareOffsets shareOffsets() {
+        return new ShareOffsets(this::groups, this::shares);
+    }
+
+    PeerPorts peers(ActorSystem<?> system) {
+        return new PeerPorts(system, security);
+    }
+
+    /** The node's settings as they are now. */
+    BrokerSettings broker() {
+        return settings.now();
+    }
+}

@@ -1,0 +1,131 @@
+package akkord.protocol.door.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import akkord.protocol.door.grpc.port.Exchange;
+import akkord.protocol.door.grpc.port.PortAccess;
+import akkord.protocol.services.access.CallerServices;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers what is not gRPC. A request is matched with its route, checked for the site that it comes from, authenticated, read,
+ * and handled, in this order.
+ */
+public final class HttpDoor {
+
+    /** Unless a route says otherwise: nothing that users wrote is kept by a cache or run by a browser. */
+    private static final List<HttpHeader> DEFAULT_HEADERS = List.of(
+            RawHeader.create("Cache-Control", "no-store"),
+            RawHeader.create("X-Content-Type-Options", "nosniff"),
+            RawHeader.create("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'; sandbox"));
+
+    private final PortAccess access;
+    private final int requestsMax;
+    private final RouteTable table;
+    private final SitePolicy sites;
+    private final Bodies bodies;
+    private final OpenStreams streams;
+    private final AtomicInteger requests = new AtomicInteger();
+
+    /** @param routes of two that fit a request the first one has it */
+    public HttpDoor(HttpContext context, List<Route> routes) {
+        HttpSettings settings = HttpSettings.from(context.config());
+        access = context.access();
+        requestsMax = settings.requestsMax();
+        List<Route> all = new ArrayList<>(HealthRoutes.of(context));
+        all.add(OpenApi.route(context, () -> all));
+        all.addAll(routes);
+        table = new RouteTable(all);
+        sites = SitePolicy.of(context, settings);
+        bodies = new Bodies(context.system(), settings);
+        streams = new OpenStreams(settings, bodies, context.stopping());
+    }
+
+    /** Does not fail. */
+    public CompletionStage<HttpResponse> answer(HttpRequest request) {
+        RequestBody body = new RequestBody(request, bodies);
+        return completedFuture(request)
+                .thenCompose(same -> route(request, body))
+                .exceptionally(failure -> refusal(request, HttpError.of(failure)))
+                .thenCompose(response -> body.close().thenApply(closed -> finished(request, response)));
+    }
+
+    private CompletionStage<HttpResponse> route(HttpRequest request, RequestBody body) {
+        if (SitePolicy.isPreflight(request)) return completedFuture(sites.preflight(request, table.methods(request)));
+        RouteTable.Match match = table.find(request);
+        if (match.route().isOpen()) return handle(request, match, body, null);
+        sites.check(request, match.route().isPage());
+        return access.authenticate(request)
+                .thenCompose(services -> counted(request, () -> handle(request, match, body, services)));
+    }
+
+    /** Only after the login: strangers who wait for their refusal must not take the places of users. */
+    private CompletionStage<HttpResponse> counted(HttpRequest request, Supplier<CompletionStage<HttpResponse>> work) {
+        return completedFuture(requests.incrementAndGet())
+                .thenAccept(atWork -> checkRoom(request, atWork))
+                .thenCompose(admitted -> work.get())
+                .whenComplete((response, failure) -> requests.decrementAndGet());
+    }
+
+    private void checkRoom(HttpRequest request, int atWork) {
+        if (atWork > requestsMax)
+            throw new HttpError(
+                    503, "this node is at work on " + requestsMax + " requests (akkord.http.requests-max); try again");
+        if (!Exchange.of(request).map(Exchange::admitClient).orElse(true)) throw Bodies.exhausted();
+    }
+
+    private CompletionStage<HttpResponse> handle(
+            HttpRequest request, RouteTable.Match match, RequestBody body, @Nullable CallerServices services) {
+        Route route = match.route();
+        return body.read(route.accepted().keySet()).thenCompose(bytes -> route.handler()
+                .handle(new HttpCall(request, match.variables(), bytes, body.share(), services, streams)));
+    }
+
+    private HttpResponse refusal(HttpRequest request, HttpError error) {
+        HttpResponse response = error.response();
+        return switch (error.status()) {
+            case 401 ->
+                response.addHeaders(access.schemes().stream()
+                        // a page that asks for credentials itself says so by this header: Basic would make the browser
+                        // ask, too
+                        .map(scheme -> scheme.equals("Basic")
+                                        && request.getHeader("X-Requested-With").isPresent()
+                                ? "X-Basic"
+                                : scheme)
+                        .<HttpHeader>map(scheme -> RawHeader.create("WWW-Authenticate", scheme + " realm=\"Akkord\""))
+                        .toList());
+            case 405 -> response.addHeader(RawHeader.create("Allow", table.methods(request)));
+            // who is turned away must not go on holding a connection
+            case 503 ->
+                isHttp2(request)
+                        ? response
+                        : response.addHeader(akka.http.javadsl.model.headers.Connection.create("close"));
+            default -> response;
+        };
+    }
+
+    private HttpResponse finished(HttpRequest request, HttpResponse response) {
+        HttpResponse whole = response.addHeaders(sites.permissions(request))
+                .addHeaders(DEFAULT_HEADERS.stream()
+                        .filter(header -> response.getHeader(header.name()).isEmpty())
+                        .toList());
+        // Akka HTTP leaves the body out by itself only for HTTP/1
+        return isHttp2(request) && request.method().value().equals("HEAD")
+                ? whole.withEntity(HttpEntities.EMPTY)
+                : whole;
+    }
+
+    private static boolean isHttp2(HttpRequest request) {
+        return request.protocol().value().startsWith("HTTP/2");
+    }
+}

@@ -1,0 +1,104 @@
+package akkord.protocol.door.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.Failure;
+import akkord.protocol.services.common.GrpcStatuses;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.Status;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** A refusal as a client of HTTP sees it: a status, and {@code {"error_code": 40401, "message": "a sentence"}}. */
+public final class HttpError extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final int code;
+
+    /** @param code an HTTP status, or one with two more digits, as Confluent's REST Proxy has them */
+    public HttpError(int code, String sentence) {
+        super(sentence, null, false, false);
+        this.code = code;
+    }
+
+    /** Of whatever a handler or a service has failed with; a fault of the node is logged. */
+    public static HttpError of(Throwable failure) {
+        Throwable cause = GrpcStatuses.cause(failure);
+        if (cause instanceof HttpError known) return known;
+        Status status = GrpcStatuses.of(cause);
+        return of(
+                status.getCode(),
+                cause instanceof RefusedException refused
+                        ? refused.refusal().code().name()
+                        : "",
+                Objects.requireNonNullElse(status.getDescription(), "the call has ended as " + status.getCode()));
+    }
+
+    /** The answer of a call, or none where the call says that there is no such thing. */
+    public static <T> CompletionStage<Optional<T>> ifFound(Supplier<CompletionStage<T>> call) {
+        return completedFuture(call)
+                .thenCompose(Supplier::get)
+                .thenApply(Optional::of)
+                .exceptionally(failure -> {
+                    HttpError error = of(failure);
+                    if (error.status() != 404) throw error;
+                    return Optional.empty();
+                });
+    }
+
+    /** Of the part of a service's answer that was refused. */
+    public static HttpError of(Failure failure) {
+        return of(Status.fromCodeValue(failure.getCode()).getCode(), failure.getReason(), failure.getMessage());
+    }
+
+    /** @param reason the name of the error in Kafka's protocol, or empty */
+    private static HttpError of(Status.Code status, String reason, String sentence) {
+        int code =
+                switch (reason) {
+                    case "UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID" -> 40401;
+                    case "MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE" -> 413;
+                    default -> code(status);
+                };
+        return new HttpError(code, sentence);
+    }
+
+    private static int code(Status.Code status) {
+        return switch (status) {
+            case INVALID_ARGUMENT -> 422;
+            case UNAUTHENTICATED -> 40101;
+            case PERMISSION_DENIED -> 40301;
+            case NOT_FOUND -> 404;
+            case ALREADY_EXISTS, FAILED_PRECONDITION, ABORTED -> 409;
+            case OUT_OF_RANGE -> 416;
+            case RESOURCE_EXHAUSTED -> 429;
+            case UNIMPLEMENTED -> 501;
+            case UNAVAILABLE, CANCELLED -> 503;
+            case DEADLINE_EXCEEDED -> 504;
+            case OK, UNKNOWN, INTERNAL, DATA_LOSS -> 500;
+        };
+    }
+
+    public int status() {
+        return code < 1000 ? code : code / 100;
+    }
+
+    /** Whether the same request may succeed in a moment. */
+    public boolean isRetriable() {
+        return status() == 429 || status() == 503 || status() == 504;
+    }
+
+    public ObjectNode json() {
+        return Json.object().put("error_code", code).put("message", getMessage());
+    }
+
+    HttpResponse response() {
+        HttpResponse response = Json.ok(json()).withStatus(status());
+        return isRetriable() ? response.addHeader(RawHeader.create("Retry-After", "1")) : response;
+    }
+}

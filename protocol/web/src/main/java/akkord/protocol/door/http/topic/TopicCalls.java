@@ -1,0 +1,187 @@
+package akkord.protocol.door.http.topic;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.http.HttpError;
+import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.DescribeTopicResponse;
+import akkord.protocol.grpc.v1.Earliest;
+import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.Latest;
+import akkord.protocol.grpc.v1.ListTopicsRequest;
+import akkord.protocol.grpc.v1.ListTopicsResponse;
+import akkord.protocol.grpc.v1.PartitionDescription;
+import akkord.protocol.grpc.v1.PartitionFetch;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.services.access.CallerServices;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** What routes ask about topics and their logs, in the name of their caller. No method throws: its stage fails. */
+public record TopicCalls(CallerServices services) {
+
+    public static final Start EARLIEST =
+            Start.newBuilder().setEarliest(Earliest.getDefaultInstance()).build();
+    public static final Start LATEST =
+            Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
+
+    /** @param end of the committed records: the high watermark, or where the first open transaction begins */
+    public record Bounds(long start, long end, long highWatermark) {}
+
+    public static Start at(long offset) {
+        return Start.newBuilder().setOffset(offset).build();
+    }
+
+    public static PartitionFetch from(TopicPartition partition, Start start) {
+        return PartitionFetch.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setStart(start)
+                .build();
+    }
+
+    public static TopicPartition partition(PartitionRecords records) {
+        return new TopicPartition(records.getTopic(), records.getPartition());
+    }
+
+    /** Whether a reader gets past this by waiting, or by looking at the topic and its bounds again. */
+    public static boolean isRecoverable(HttpError error) {
+        return error.isRetriable() || error.status() == 404 || error.status() == 416;
+    }
+
+    public static PartitionDescription partitionOf(TopicDescription topic, int number) {
+        if (number < topic.getPartitionsCount()) return topic.getPartitions(number);
+        throw new HttpError(
+                40402,
+                "topic \"%s\" has the partitions 0 to %d, not %d"
+                        .formatted(topic.getName(), topic.getPartitionsCount() - 1, number));
+    }
+
+    public CompletionStage<List<TopicSummary>> list() {
+        return completedFuture(ListTopicsRequest.getDefaultInstance())
+                .thenCompose(services.service(Topics.class)::list)
+                .thenApply(ListTopicsResponse::getTopicsList);
+    }
+
+    public CompletionStage<TopicDescription> describe(String topic) {
+        return completedFuture(DescribeTopicRequest.newBuilder().setName(topic).build())
+                .thenCompose(services.service(Topics.class)::describe)
+                .thenApply(DescribeTopicResponse::getTopic);
+    }
+
+    public CompletionStage<PartitionDescription> describe(TopicPartition partition) {
+        return describe(partition.topic()).thenApply(topic -> partitionOf(topic, partition.partition()));
+    }
+
+    public CompletionStage<List<PartitionRecords>> fetch(FetchRequest.Builder request) {
+        if (request.getPartitionsCount() == 0) return completedFuture(List.of());
+        return completedFuture(request.build())
+                .thenCompose(services.service(Fetch.class)::fetch)
+                .thenApply(FetchResponse::getPartitionsList);
+    }
+
+    /** The first batch from this offset on, or no records if there is none yet. */
+    public CompletionStage<List<FetchedRecord>> fetchAt(TopicPartition partition, long offset) {
+        return fetch(FetchRequest.newBuilder().setMaxBytes(1).addPartitions(from(partition, at(offset))))
+                .thenApply(answers -> {
+                    if (answers.isEmpty()) return List.of();
+                    if (answers.get(0).hasError())
+                        throw HttpError.of(answers.get(0).getError());
+                    return answers.get(0).getRecordsList();
+                });
+    }
+
+    /** For each partition the offset of its first record at or after the time, or its end if there is none. */
+    public CompletionStage<Map<TopicPartition, Long>> offsetsAt(Map<TopicPartition, Long> timestampsMillis) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        CompletionStage<Map<TopicPartition, Long>> found = completedFuture(offsets);
+        for (Map.Entry<TopicPartition, Long> time : timestampsMillis.entrySet()) {
+            Start start = Start.newBuilder().setTimestampMs(time.getValue()).build();
+            FetchRequest.Builder request = FetchRequest.newBuilder()
+                    .setMaxBytes(1)
+                    .setUntilEnd(true)
+                    .addPartitions(from(time.getKey(), start));
+            found = found.thenCompose(before -> fetch(request)).thenApply(answers -> {
+                if (answers.isEmpty()) throw withoutLeader(time.getKey());
+                PartitionRecords answer = answers.get(0);
+                if (answer.hasError()) throw HttpError.of(answer.getError());
+                offsets.put(
+                        time.getKey(),
+                        answer.getRecordsCount() > 0 ? answer.getRecords(0).getOffset() : answer.getNextOffset());
+                return offsets;
+            });
+        }
+        return found;
+    }
+
+    private static HttpError withoutLeader(TopicPartition partition) {
+        return new HttpError(503, partition + " has no leader that answers now; try again");
+    }
+
+    /** Of those whose leaders answer now. */
+    public CompletionStage<Map<TopicPartition, Bounds>> bounds(Collection<TopicPartition> partitions) {
+        FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
+        for (TopicPartition partition : partitions) request.addPartitions(from(partition, LATEST));
+        return fetch(request).handle((answers, failure) -> {
+            Map<TopicPartition, Bounds> bounds = new HashMap<>();
+            if (failure != null) checkRecoverable(HttpError.of(failure));
+            else
+                for (PartitionRecords answer : answers) {
+                    if (answer.hasError()) checkRecoverable(HttpError.of(answer.getError()));
+                    else
+                        bounds.put(
+                                partition(answer),
+                                new Bounds(
+                                        answer.getLogStartOffset(), answer.getNextOffset(), answer.getHighWatermark()));
+                }
+            return bounds;
+        });
+    }
+
+    /** Fails unless all leaders answer. */
+    public CompletionStage<Map<TopicPartition, Bounds>> allBounds(Collection<TopicPartition> partitions) {
+        return bounds(partitions).thenApply(bounds -> {
+            for (TopicPartition partition : partitions)
+                if (!bounds.containsKey(partition)) throw withoutLeader(partition);
+            return bounds;
+        });
+    }
+
+    /**
+     * The bounds of the logs that surely do not have these positions. A fetch that fails gives one reason for all of its
+     * partitions, and a new leader's high watermark may lag, so each suspect is asked for by itself.
+     */
+    public CompletionStage<Map<TopicPartition, Bounds>> outOfRange(Map<TopicPartition, Long> positions) {
+        return bounds(positions.keySet()).thenCompose(all -> {
+            Map<TopicPartition, Bounds> outside = new HashMap<>();
+            CompletionStage<Map<TopicPartition, Bounds>> asked = completedFuture(outside);
+            for (Map.Entry<TopicPartition, Long> position : positions.entrySet()) {
+                Bounds bounds = all.get(position.getKey());
+                long offset = position.getValue();
+                if (bounds == null || (offset >= bounds.start() && offset <= bounds.highWatermark())) continue;
+                asked = asked.thenCompose(before -> fetchAt(position.getKey(), offset))
+                        .handle((records, failure) -> {
+                            if (failure != null && HttpError.of(failure).status() == 416)
+                                outside.put(position.getKey(), bounds);
+                            return outside;
+                        });
+            }
+            return asked;
+        });
+    }
+
+    private static void checkRecoverable(HttpError error) {
+        if (!isRecoverable(error)) throw error;
+    }
+}
