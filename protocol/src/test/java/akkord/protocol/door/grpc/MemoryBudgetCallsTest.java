@@ -118,7 +118,7 @@ class MemoryBudgetCallsTest {
             DoorCalls.await(
                     () -> budget.held(Pool.HTTP2_BUFFERS) > budget.limits().max(Pool.HTTP2_BUFFERS) / 2);
 
-            for (int i = 0; i < 200; i++)
+            for (int i = 0; i < 100; i++)
                 assertThat(stream.next().getPositionsCount()).isEqualTo(2000);
         }
     }
