@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.system.door.LineDoor;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -14,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -113,10 +115,10 @@ class LayeringTest {
     }
 
     @Test
-    void onlyNetAndTheKafkaDoorUseNetty() {
+    void onlyNetAndTheDoorsUseNetty() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("akkord.protocol.net", "akkord.protocol.door.kafka..")
+                .resideOutsideOfPackages("akkord.protocol.net", "akkord.protocol.door..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
@@ -144,6 +146,65 @@ class LayeringTest {
                 .dependOnClassesThat()
                 .resideInAPackage("akkord.protocol.door..")
                 .check(OURS);
+    }
+
+    @Test
+    void servicesAndNetKnowNoDoorAndNoHttpServer() {
+        for (String shared : List.of("akkord.protocol.services..", "akkord.protocol.net.."))
+            noClasses()
+                    .that()
+                    .resideInAPackage(shared)
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage("akkord.protocol.door..", "akka.http..")
+                    .check(OURS);
+    }
+
+    /** The one exception: HTTP is served on the sockets of the gRPC port. */
+    @Test
+    void doorsDoNotKnowEachOther() {
+        slices().matching("akkord.protocol.door.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .ignoreDependency(
+                        JavaClass.Predicates.resideInAPackage("akkord.protocol.door.http.."),
+                        JavaClass.Predicates.resideInAPackage("akkord.protocol.door.grpc.port"))
+                .check(OURS);
+    }
+
+    /** The other packages of the services check no rights. */
+    @Test
+    void doorsUseOnlyTheGuardedPartOfTheServices() {
+        noClasses()
+                .that()
+                .resideInAPackage("akkord.protocol.door..")
+                .should()
+                .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("akkord.protocol.services..")
+                        .and(JavaClass.Predicates.resideOutsideOfPackages(
+                                "..services.node",
+                                "..services.client",
+                                "..services.access",
+                                "..services.rights",
+                                "..services.common")))
+                .check(OURS);
+    }
+
+    @Test
+    void aNewDoorNeedsOnlyProtocolApiServicesAndNet() {
+        JavaClasses door = new ClassFileImporter()
+                .importPackagesOf(LineDoor.class)
+                .that(HasName.Predicates.nameStartingWith(LineDoor.class.getName()));
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "akkord.protocol.door..",
+                        "akkord.persistence..",
+                        "akkord.actors..",
+                        "akkord.sharding..",
+                        "akkord.client..",
+                        "akka.http..")
+                .check(door);
     }
 
     /** Each by itself, so that the rule fails for a package that is no longer there. */

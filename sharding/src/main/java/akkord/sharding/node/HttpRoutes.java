@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akkord.actors.group.core.consumer.TopicRegex;
 import akkord.protocol.door.grpc.GrpcDoor;
 import akkord.protocol.door.grpc.OpenDoor;
-import akkord.protocol.door.http.HeldRecords;
+import akkord.protocol.door.http.HealthRoutes;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpDoor;
 import akkord.protocol.door.http.Route;
@@ -12,53 +12,62 @@ import akkord.protocol.door.http.console.ConsoleRoutes;
 import akkord.protocol.door.http.consumer.ConsumerRoutes;
 import akkord.protocol.door.http.follow.FollowRoutes;
 import akkord.protocol.door.http.produce.ProduceRoutes;
-import akkord.protocol.door.http.produce.Producers;
+import akkord.protocol.door.http.produce.RecordBodies;
 import akkord.protocol.door.http.topic.TopicRoutes;
+import akkord.protocol.metadata.StopRisk;
+import akkord.protocol.services.client.HeldRecords;
+import akkord.protocol.services.node.Door;
+import akkord.protocol.services.node.NodeServices;
 import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
-/** The table of all that the gRPC port serves beside gRPC. */
+/** The door on the gRPC port: gRPC itself, and the table of the HTTP routes beside it. */
 final class HttpRoutes {
 
     private HttpRoutes() {}
 
-    /** Opens the port. The table is made for the first request, so that no start waits for it. */
-    static CompletionStage<OpenDoor> open(
-            ActorSystem<?> system,
-            GrpcDoor grpc,
-            String advertisedHost,
-            int port,
-            BooleanSupplier isCutOff,
-            Function<HttpContext, List<Route>> probes) {
+    static Door prepare(NodeServices services, NodeParts node) {
+        GrpcDoor grpc = GrpcDoor.prepare(
+                services, node.settings().host(), node.addresses().grpcPort());
+        return () -> open(services, grpc, node);
+    }
+
+    /** The table of routes is built at the first request, so that the start does not wait for it. */
+    private static CompletionStage<OpenDoor> open(NodeServices services, GrpcDoor grpc, NodeParts node) {
+        ActorSystem<?> system = services.system();
         CompletableFuture<Void> stopping = new CompletableFuture<>();
         NodeStop.at(system, NodeStop.Step.DRAIN_DOORS, "HTTP streams", () -> {
             stopping.complete(null);
             return stopping;
         });
-        HttpContext context =
-                new HttpContext(system, grpc.access(), advertisedHost, port, Version.TEXT, isCutOff, stopping);
-        Supplier<HttpDoor> door = Suppliers.memoize(() -> new HttpDoor(
-                context,
-                Stream.concat(probes.apply(context).stream(), all(context).stream())
-                        .toList()));
+        HttpContext context = new HttpContext(
+                system,
+                grpc.access(),
+                node.settings().advertisedHost(),
+                node.addresses().grpcPort(),
+                Version.TEXT,
+                node.partitions()::isCutOff,
+                stopping);
+        Supplier<HttpDoor> door = Suppliers.memoize(() -> new HttpDoor(context, all(context, services, node)));
         return grpc.open(request -> door.get().answer(request));
     }
 
-    private static List<Route> all(HttpContext context) {
-        Producers producers = new Producers(context);
-        HeldRecords held = HeldRecords.from(context);
-        List<Route> routes = new ArrayList<>(TopicRoutes.all());
-        routes.addAll(new ProduceRoutes(producers).all());
-        routes.addAll(new FollowRoutes(context, held, producers).all());
+    private static List<Route> all(HttpContext context, NodeServices services, NodeParts node) {
+        IntFunction<List<StopRisk>> stopRisks = node.context().stopRisks();
+        RecordBodies bodies = RecordBodies.of(context);
+        HeldRecords held = services.clients().heldRecords();
+        List<Route> routes = new ArrayList<>(HealthRoutes.ofReplication(
+                context, node.catchUp(), () -> stopRisks.apply(node.settings().nodeId())));
+        routes.addAll(TopicRoutes.all());
+        routes.addAll(new ProduceRoutes(bodies).all());
+        routes.addAll(new FollowRoutes(bodies).all());
         ConsumerRoutes consumers = new ConsumerRoutes(context, held, TopicRegex::names);
-        // in the next step the node asks groups nothing any more
+        // After this step the node no longer sends requests to group coordinators.
         NodeStop.at(context.system(), NodeStop.Step.HAND_OVER, "HTTP consumers", consumers::close);
         routes.addAll(consumers.all());
         routes.addAll(ConsoleRoutes.all(context.system()));

@@ -1,6 +1,5 @@
 package akkord.sharding.node;
 
-import akka.actor.typed.ActorSystem;
 import akkord.actors.group.core.consumer.TopicRegex;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
@@ -13,36 +12,76 @@ import akkord.protocol.door.kafka.handler.JournalQuorum;
 import akkord.protocol.door.kafka.handler.NodeLoggers;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metrics.Reporter;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.quota.QuotaLedger;
+import akkord.protocol.services.node.Door;
+import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.transaction.TransactionAccess;
-import akkord.sharding.node.NodeStop.Step;
-import com.typesafe.config.Config;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The Kafka door of a node: what it is given, when it opens and when it closes. */
+/** Wires the Kafka door. It reaches partitions and coordinators directly, without the services, so that it can send from files. */
 final class KafkaPort {
 
     private KafkaPort() {}
 
-    static KafkaDoor.Prepared prepare(Config effective, LiveSettings live, Inside inside) {
-        return KafkaDoor.prepare(
-                inside, KafkaDoorSettings.of(effective.getConfig("akkord.kafka"), live.file(), live::now));
+    static Door prepare(NodeParts node) {
+        LiveSettings live = node.context().settings();
+        KafkaDoor.Prepared prepared = KafkaDoor.prepare(
+                inside(node), KafkaDoorSettings.of(node.effective().getConfig("akkord.kafka"), live.file(), live::now));
+        return () -> prepared.bind(node.listeners().ports()).thenApply(OpenPort::new);
     }
 
-    /** Opens the port; it closes, with its last answers sent, before the partitions do. */
-    static CompletionStage<KafkaDoor> open(
-            ActorSystem<?> system, KafkaDoor.Prepared prepared, KafkaListeners listeners) {
-        return prepared.bind(listeners.ports()).thenApply(door -> {
-            NodeStop.at(system, Step.CLOSE_DOORS, "kafka", door::close);
-            return door;
-        });
+    private static Inside inside(NodeParts node) {
+        DoorContext context = node.context();
+        return new Inside(
+                context.nodeId(),
+                context.partitions(),
+                context.metadata(),
+                context.controller(),
+                context.groups(),
+                context.shares(),
+                context.transactions(),
+                node.broker(),
+                context.folders(),
+                node.settings().controllerRole(),
+                node.listeners().bound(),
+                context.security().quotas(),
+                NodeMemory.of(node.system()),
+                node.quorum());
+    }
+
+    private record OpenPort(KafkaDoor door) implements Door.Open {
+
+        /** Also sends the last responses, so nothing is left to drain. */
+        @Override
+        public CompletionStage<?> unbind() {
+            return door.close();
+        }
+
+        @Override
+        public CompletionStage<?> drain() {
+            return CompletableFuture.allOf();
+        }
+
+        @Override
+        public List<Reporter> metrics() {
+            return List.of(door.newMetrics());
+        }
+
+        @Override
+        public void disconnect(InetAddress abandoned) {
+            door.disconnect(abandoned);
+        }
     }
 
     /** The node, as its Kafka door sees it. */

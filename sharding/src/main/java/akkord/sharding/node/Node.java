@@ -4,12 +4,14 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.services.node.DoorRow;
 import akkord.sharding.data.DataFolders;
 import akkord.sharding.settings.HostPort;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** A node that serves. Made by {@link #start}, ended by {@link #stop}; it may also end by itself. */
@@ -40,7 +42,13 @@ public final class Node {
 
     /** The same. @param clock what this node takes for the time: of records, of events, and when it joins others */
     public static Node start(NodeSettings settings, BrokerSettings broker, Config effective, Clock clock) {
-        return NodeStart.run(settings, broker, effective, clock);
+        return start(settings, broker, effective, clock, List.of());
+    }
+
+    /** The same. @param moreDoors are opened beside the doors of the node's own table */
+    public static Node start(
+            NodeSettings settings, BrokerSettings broker, Config effective, Clock clock, List<DoorRow> moreDoors) {
+        return NodeStart.run(settings, broker, effective, clock, moreDoors);
     }
 
     /** The one line that says that the node serves, and where. */

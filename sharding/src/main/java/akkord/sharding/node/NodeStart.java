@@ -16,13 +16,6 @@ import akkord.persistence.log.KeyFilters;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
-import akkord.protocol.door.grpc.DoorContext;
-import akkord.protocol.door.grpc.GrpcDoor;
-import akkord.protocol.door.grpc.OpenDoor;
-import akkord.protocol.door.http.HealthRoutes;
-import akkord.protocol.door.http.HttpContext;
-import akkord.protocol.door.http.Route;
-import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.memory.MemoryMetrics;
 import akkord.protocol.memory.NodeMemory;
@@ -31,12 +24,15 @@ import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
-import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authorization.AclAuthorizer;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.protocol.services.access.DoorSecurity;
+import akkord.protocol.services.node.Door;
+import akkord.protocol.services.node.DoorContext;
+import akkord.protocol.services.node.DoorRow;
+import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.balance.BalanceContext;
 import akkord.sharding.balance.BalancerHost;
@@ -52,6 +48,7 @@ import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -61,16 +58,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
-import java.util.function.IntFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One start of one node. First what can refuse it (folder, ports), then everything at once: the actor
- * system, the cluster, the journal and the log. What must wait for something else is in the order below.
+ * One attempt to start a node. The checks that can refuse the start (folders, ports) come first. The logs, the actor system, the
+ * cluster, the journal and the doors then start in parallel; {@link #start} lists the steps.
  */
 final class NodeStart {
 
@@ -91,17 +87,25 @@ final class NodeStart {
     private final LiveSettings live;
     private final Config effective;
     private final Clock clock;
+    private final List<DoorRow> moreDoors;
     private @Nullable DataFolders folders;
     private @Nullable ActorSystem<?> system;
     private @Nullable ProcessNotes notes;
     private final boolean again;
     private final StartSteps steps;
 
-    /** Until the stop of the actor system closes it. */
+    /** The logs, until a task of the node's stop is responsible for closing them. */
     private @Nullable CompletableFuture<NodeLogs> unowned;
 
-    /** @param again after another attempt in this process */
-    private NodeStart(NodeSettings settings, BrokerSettings broker, Config effective, Clock clock, boolean again) {
+    /** @param again whether an earlier attempt in this process has failed */
+    private NodeStart(
+            NodeSettings settings,
+            BrokerSettings broker,
+            Config effective,
+            Clock clock,
+            List<DoorRow> moreDoors,
+            boolean again) {
+        this.moreDoors = moreDoors;
         this.again = again;
         this.settings = settings;
         this.steps = new StartSteps(settings.bounds().startStepTimeout());
@@ -111,11 +115,12 @@ final class NodeStart {
         this.clock = clock;
     }
 
-    /** Starts a node. Where the cluster that was to take it in ends meanwhile, it begins anew: there may be another one by now. */
-    static Node run(NodeSettings settings, BrokerSettings broker, Config effective, Clock clock) {
+    /** Starts a node. If the cluster ends while the node joins it, tries again, because a new cluster may have formed. */
+    static Node run(
+            NodeSettings settings, BrokerSettings broker, Config effective, Clock clock, List<DoorRow> moreDoors) {
         for (boolean again = false; ; again = true) {
             try {
-                return new NodeStart(settings, broker, effective, clock, again).run();
+                return new NodeStart(settings, broker, effective, clock, moreDoors, again).run();
             } catch (StartFailedException e) {
                 if (!isClusterLost(e)) throw e;
                 LOG.warn("this node begins anew: {}", e.getMessage());
@@ -123,7 +128,7 @@ final class NodeStart {
         }
     }
 
-    /** Its journal without a leader is no cluster, either: most of the others are in none, or in another one. */
+    /** A journal that finds no leader counts as a lost cluster: most voters are down or in another cluster. */
     private static boolean isClusterLost(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause())
             if (cause instanceof ClusterLostException
@@ -136,14 +141,60 @@ final class NodeStart {
         try {
             return start();
         } catch (RuntimeException e) {
-            // whoever has nobody to say goodbye to need not wait for an answer
+            // No cluster is left that could confirm a graceful leave.
             if (system != null && isClusterLost(e)) MembershipPlane.leaveAtOnce(system);
             undo();
             throw e;
         }
     }
 
+    /** The results of the checks that can refuse a start. */
+    private record Checked(
+            FirstUser firstUser,
+            DataFolders data,
+            RememberedNodes remembered,
+            StartPlan plan,
+            ProcessNotes notes,
+            Addresses addresses,
+            ImageCache cache,
+            NodeSecurity security,
+            KafkaListeners listeners) {}
+
+    /** The node's actors and logs, connected to each other. {@code joined} and {@code journal} may still be in progress. */
+    private record Planes(
+            ActorSystem<?> actors,
+            NodeLogs logs,
+            ClusterLog events,
+            NodeImage process,
+            MembershipPlane membership,
+            CompletionStage<Boolean> joined,
+            CompletionStage<?> journal,
+            PartitionPlane partitions,
+            CatchUp catchUp,
+            FeaturePlane features,
+            ControlPlane control,
+            GroupPlane groups,
+            TransactionPlane transactions) {}
+
     private Node start() {
+        Checked checked = check();
+        CompletableFuture<NodeLogs> logs =
+                CompletableFuture.supplyAsync(() -> FolderPlane.open(checked.data(), effective, live, clock), BESIDE);
+        unowned = logs;
+        Planes planes = startPlanes(checked, startActorSystem(checked), logs);
+        Doors doors = prepareDoors(checked, planes);
+        MetadataImage image = register(checked, planes);
+        AtomicBoolean portsOpen = new AtomicBoolean();
+        startCoordinators(checked, planes, image, portsOpen::get);
+        openPartitions(checked, planes, image);
+        List<Door.Open> open = doors.open(steps);
+        portsOpen.set(true);
+        for (Door.Open door : open) planes.membership().whenAddressIsLeft(door::disconnect);
+        startMetrics(checked, planes, doors.services().join(), open);
+        return new Node(settings, checked.addresses(), checked.data(), planes.actors());
+    }
+
+    private Checked check() {
         FirstUser firstUser = FirstUser.of(effective);
         LogLevels.audit(effective.getString("akkord.security.audit"));
         DataFolders data = DataFolders.open(settings.dataFolder(), settings.dataFolders(), settings.nodeId());
@@ -160,40 +211,50 @@ final class NodeStart {
                 PortSecurity.read(broker, effective, plan.others().isEmpty(), cache, clock);
         KafkaListeners listeners = KafkaListeners.check(settings, addresses, broker, security);
         PortSecurity.warning(security, listeners, addresses).ifPresent(LOG::warn);
-        CompletableFuture<NodeLogs> logs =
-                CompletableFuture.supplyAsync(() -> FolderPlane.open(data, effective, live, clock), BESIDE);
-        unowned = logs;
-        ActorSystem<?> actors = actorSystem(addresses, security);
+        return new Checked(firstUser, data, remembered, plan, ofThisProcess, addresses, cache, security, listeners);
+    }
+
+    private ActorSystem<?> startActorSystem(Checked checked) {
+        ActorSystem<?> actors = actorSystem(checked.addresses(), checked.security());
         system = actors;
-        PortSecurity.renewCertificates(actors, security, effective);
+        PortSecurity.renewCertificates(actors, checked.security(), effective);
         NodeStop.at(actors, Step.HAND_OVER, "start", () -> {
             steps.stop(new ClusterLostException("the cluster has removed this node while it started"));
             return CompletableFuture.completedFuture(Done.getInstance());
         });
+        return actors;
+    }
+
+    private Planes startPlanes(Checked checked, ActorSystem<?> actors, CompletionStage<NodeLogs> openingLogs) {
+        ImageCache cache = checked.cache();
         ClusterLog events = new ClusterLog(settings.nodeId(), settings.bounds().eventsRememberedMax(), clock);
-        MembershipPlane membership = new MembershipPlane(actors, settings, effective, plan, remembered, cache, events);
-        CompletionStage<Boolean> joined = membership.join(data.own(), clock);
+        MembershipPlane membership =
+                new MembershipPlane(actors, settings, effective, checked.plan(), checked.remembered(), cache, events);
+        CompletionStage<Boolean> joined = membership.join(checked.data().own(), clock);
         LOG.debug("the actor system has started");
 
-        ReplicaPlane replicas =
-                new ReplicaPlane(actors, settings.nodeId(), effective, broker, cache, security.interBroker());
-        AtomicReference<TransactionAccess> coordinators = new AtomicReference<>(TransactionAccess.NONE);
-        PartitionPlane partitions = partitions(
+        ReplicaPlane replicas = new ReplicaPlane(
                 actors,
-                steps.await("opening the log", logs),
-                events,
+                settings.nodeId(),
+                effective,
+                broker,
                 cache,
-                replicas.replication(),
-                ofThisProcess,
-                coordinators::get);
-        NodeImage process = self(addresses, listeners, ofThisProcess.incarnation());
+                checked.security().interBroker());
+        AtomicReference<TransactionAccess> coordinators = new AtomicReference<>(TransactionAccess.NONE);
+        NodeLogs logs = steps.await("opening the log", openingLogs);
+        PartitionPlane partitions =
+                partitions(actors, logs, events, cache, replicas.replication(), checked.notes(), coordinators::get);
+        NodeImage process =
+                self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
         CatchUp catchUp = new CatchUp(settings.nodeId());
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
-            // before it shows this process, decisions in it were made about a former one
-            if (ControlPlane.isShown(image, process)) partitions.imageChanged(image);
-            if (ControlPlane.isShown(image, process)) catchUp.imageChanged(image);
+            // An image that does not list this process yet holds decisions about the node's previous process.
+            if (ControlPlane.isShown(image, process)) {
+                partitions.imageChanged(image);
+                catchUp.imageChanged(image);
+            }
             replicas.imageChanged();
             membership.imageChanged(image);
         });
@@ -201,6 +262,7 @@ final class NodeStart {
         membership.whenAddressIsLeft(replicas::disconnect);
         cache.useServingCheck(ServingCheck.start(actors, settings.nodeId(), cache, partitions.local()));
         NodeStop.at(actors, Step.STOP_CONTROLLER, "controller", control::stop);
+
         GroupPlane groups = new GroupPlane(actors, settings.nodeId(), live, effective, events, cache, control.link());
         TransactionPlane transactions = new TransactionPlane(
                 actors,
@@ -211,116 +273,124 @@ final class NodeStart {
         groups.transactions(transactions.access());
         coordinators.set(transactions.access());
         CompletionStage<?> journal = membership.startJournal(joined, control);
+        return new Planes(
+                actors,
+                logs,
+                events,
+                process,
+                membership,
+                joined,
+                journal,
+                partitions,
+                catchUp,
+                features,
+                control,
+                groups,
+                transactions);
+    }
+
+    private Doors prepareDoors(Checked checked, Planes planes) {
+        DoorContext context = doorContext(checked, planes);
+        List<DoorRow> rows = new ArrayList<>(Doors.table(new NodeParts(
+                planes.actors(),
+                settings,
+                broker,
+                effective,
+                checked.addresses(),
+                checked.listeners(),
+                context,
+                planes.partitions(),
+                planes.catchUp(),
+                planes.control().quorum()::latest)));
+        rows.addAll(moreDoors);
+        Doors doors = new Doors(planes.actors(), context, rows, BESIDE);
+        planes.groups().deadLetters(doors.services().thenApply(NodeServices::deadLetters));
+        return doors;
+    }
+
+    private DoorContext doorContext(Checked checked, Planes planes) {
+        ImageCache cache = checked.cache();
+        ControlPlane control = planes.control();
         BalanceContext balance = new BalanceContext(
                 settings.nodeId(),
                 broker,
                 cache,
-                partitions.local(),
-                logs.join(),
+                planes.partitions().local(),
+                planes.logs(),
                 control.link(),
-                events,
-                new JournalPeers(actors)::addressOf);
+                planes.events(),
+                new JournalPeers(planes.actors())::addressOf);
         QuotaLedger quotas = new QuotaLedger(
                 cache::image, live::now, effective.getBytes("akkord.quotas.memory-max"), System::nanoTime);
-        DoorContext inside = new DoorContext(
+        return new DoorContext(
                 settings.nodeId(),
-                partitions.local(),
+                planes.partitions().local(),
                 cache,
                 control.link(),
-                groups.access(),
-                groups.shares(),
-                transactions.access(),
-                events,
+                planes.groups().access(),
+                planes.groups().shares(),
+                planes.transactions().access(),
+                planes.events(),
                 live,
-                logs.join(),
+                planes.logs(),
                 Version.TEXT,
-                BalancerHost.start(actors, balance),
-                new DoorSecurity(security.grpc(), AclAuthorizer.of(broker, cache), quotas),
+                BalancerHost.start(planes.actors(), balance),
+                new DoorSecurity(checked.security().grpc(), AclAuthorizer.of(broker, cache), quotas),
                 () -> control.quorum().latest().voters());
-        CompletableFuture<GrpcDoor> grpc = CompletableFuture.supplyAsync(
-                () -> GrpcDoor.prepare(actors, inside, settings.host(), addresses.grpcPort()), BESIDE);
-        groups.deadLetters(grpc.thenApply(GrpcDoor::deadLetters));
-        CompletableFuture<KafkaDoor.Prepared> kafka = CompletableFuture.supplyAsync(
-                () -> KafkaPort.prepare(
-                        effective,
-                        live,
-                        new KafkaPort.Inside(
-                                settings.nodeId(),
-                                partitions.local(),
-                                cache,
-                                control.link(),
-                                groups.access(),
-                                groups.shares(),
-                                transactions.access(),
-                                broker,
-                                logs.join(),
-                                settings.controllerRole(),
-                                listeners.bound(),
-                                quotas,
-                                NodeMemory.of(actors),
-                                control.quorum()::latest)),
-                BESIDE);
-        steps.awaitJoined(joined);
-        LOG.debug("the node is a member of the cluster");
-
-        steps.await("starting the journal", journal);
-        LOG.debug("the journal is open");
-        NodeImage self = process.withRecordsId(ofThisProcess.begin());
-        MetadataImage image = steps.await("registering with the controller", control.register(self, data.clusterId()));
-        data.joined(image.clusterId());
-        AclAuthorizer.warning(broker, image).ifPresent(LOG::warn);
-        membership.takePart(self, control, partitions);
-        LOG.debug("the node is registered with the controller");
-        // not when the doors are open: logs may take long, and others may need this node to know where groups are
-        steps.await(
-                "making the first user",
-                firstUser.create(control.link(), cache, settings.bounds().startStepTimeout()));
-        AtomicBoolean portsOpen = new AtomicBoolean();
-        groups.startSoon(portsOpen::get);
-        features.registered(data, image);
-        features.once(Feature.TRANSACTIONS, () -> transactions.startSoon(portsOpen::get));
-        int opened = steps.awaitOpen(partitions.open(image));
-        if (logs.join().isRecovered()) ofThisProcess.logsAreWhole();
-        BESIDE.execute(() -> tidy(logs.join(), image, control.link(), ofThisProcess));
-        LOG.debug("{} partitions are open", opened);
-        IntFunction<List<StopRisk>> stopRisks = inside.stopRisks();
-        KafkaDoor kafkaDoor = openDoors(
-                actors,
-                addresses,
-                listeners,
-                partitions,
-                http -> HealthRoutes.ofReplication(http, catchUp, () -> stopRisks.apply(settings.nodeId())),
-                steps.await("making the gRPC port", grpc),
-                steps.await("making the Kafka port", kafka));
-        portsOpen.set(true);
-        membership.whenAddressIsLeft(kafkaDoor::disconnect);
-        Reporter ofJournal =
-                new JournalMetrics(control.quorum()::latest, data.path().resolve(StartPlan.JOURNAL_FOLDER));
-        List<Reporter> reporters = List.of(
-                kafkaDoor.newMetrics(),
-                events.metrics(),
-                ofJournal,
-                new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, cache),
-                new MemoryMetrics(NodeMemory.of(actors)));
-        NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", grpc.join().monitor().start(actors, reporters));
-        return new Node(settings, addresses, data, actors);
     }
 
-    private KafkaDoor openDoors(
-            ActorSystem<?> actors,
-            Addresses addresses,
-            KafkaListeners listeners,
-            PartitionPlane partitions,
-            Function<HttpContext, List<Route>> probes,
-            GrpcDoor grpc,
-            KafkaDoor.Prepared kafka) {
-        CompletionStage<OpenDoor> opening = HttpRoutes.open(
-                actors, grpc, settings.advertisedHost(), addresses.grpcPort(), partitions::isCutOff, probes);
-        CompletionStage<KafkaDoor> beside = KafkaPort.open(actors, kafka, listeners);
-        OpenDoor door = steps.await("opening the gRPC port", opening);
-        NodeStop.at(actors, Step.CLOSE_DOORS, "gRPC port", door::unbind);
-        NodeStop.at(actors, Step.DRAIN_DOORS, "gRPC calls", door::drain);
-        return steps.await("opening the Kafka port", beside);
+    /** Waits for the cluster and the journal, and registers with the controller. Returns the first image that lists this process. */
+    private MetadataImage register(Checked checked, Planes planes) {
+        steps.awaitJoined(planes.joined());
+        LOG.debug("the node is a member of the cluster");
+
+        steps.await("starting the journal", planes.journal());
+        LOG.debug("the journal is open");
+        ControlPlane control = planes.control();
+        NodeImage self = planes.process().withRecordsId(checked.notes().begin());
+        MetadataImage image = steps.await(
+                "registering with the controller",
+                control.register(self, checked.data().clusterId()));
+        checked.data().joined(image.clusterId());
+        AclAuthorizer.warning(broker, image).ifPresent(LOG::warn);
+        planes.membership().takePart(self, control, planes.partitions());
+        LOG.debug("the node is registered with the controller");
+        steps.await(
+                "making the first user",
+                checked.firstUser()
+                        .create(
+                                control.link(),
+                                checked.cache(),
+                                settings.bounds().startStepTimeout()));
+        return image;
+    }
+
+    /** Does not wait for the doors: opening the logs may take long, and other nodes may need this one to locate groups. */
+    private static void startCoordinators(
+            Checked checked, Planes planes, MetadataImage image, BooleanSupplier portsOpen) {
+        planes.groups().startSoon(portsOpen);
+        planes.features().registered(checked.data(), image);
+        planes.features().once(Feature.TRANSACTIONS, () -> planes.transactions().startSoon(portsOpen));
+    }
+
+    private void openPartitions(Checked checked, Planes planes, MetadataImage image) {
+        int opened = steps.awaitOpen(planes.partitions().open(image));
+        if (planes.logs().isRecovered()) checked.notes().logsAreWhole();
+        BESIDE.execute(() -> tidy(planes.logs(), image, planes.control().link(), checked.notes()));
+        LOG.debug("{} partitions are open", opened);
+    }
+
+    private void startMetrics(Checked checked, Planes planes, NodeServices services, List<Door.Open> doors) {
+        ActorSystem<?> actors = planes.actors();
+        ControlPlane control = planes.control();
+        List<Reporter> reporters = new ArrayList<>();
+        for (Door.Open door : doors) reporters.addAll(door.metrics());
+        reporters.add(planes.events().metrics());
+        reporters.add(new JournalMetrics(
+                control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));
+        reporters.add(new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, checked.cache()));
+        reporters.add(new MemoryMetrics(NodeMemory.of(actors)));
+        NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", services.monitor().start(actors, reporters));
     }
 
     private PartitionPlane partitions(
@@ -359,7 +429,7 @@ final class NodeStart {
         return partitions;
     }
 
-    /** Also closes what did not close by itself, and leaves the mark of a clean stop. */
+    /** Closes the logs that are still open, and records a clean stop if all partitions closed in time. */
     private Done closeLogs(NodeLogs logs, boolean allClosed) {
         try {
             logs.close();
@@ -370,7 +440,7 @@ final class NodeStart {
         }
     }
 
-    /** What need not be done before the node serves. */
+    /** Deletes stray logs and flushes the previous process's writes. The node serves meanwhile. */
     private void tidy(NodeLogs logs, MetadataImage image, ControllerAccess controller, ProcessNotes ofThisProcess) {
         StrayLogs.clear(logs, settings.nodeId(), image, controller);
         if (!ofThisProcess.awaitsDisk()) return;

@@ -2,14 +2,18 @@ package akkord.protocol.services.access;
 
 import akkord.protocol.security.Caller;
 
-/** The gRPC services as one caller may use them, in this process. Any thread. */
+/** The node's services as one logged-in client may use them, in this process. Any thread. */
 public interface CallerServices {
-    Caller caller();
+    Login login();
+
+    default Caller caller() {
+        return login().caller();
+    }
 
     /**
-     * A service, behind the table of rights and the caller's quotas. Its methods refuse by throwing, or by failing the stage or
-     * stream that they return; {@code GrpcStatuses.of} makes a status with a sentence of either. Streams end when the right to
-     * them is taken away or the credentials are no longer good.
+     * A service that checks the client's rights and quotas. Its methods refuse by throwing, or by failing the stage or stream that
+     * they return; {@code CallFailure.of} turns either into a code and a message. A stream fails when the client loses the right to
+     * it, or its credentials expire.
      *
      * @param service a generated interface, such as {@code Topics.class}
      */

@@ -2,7 +2,6 @@ package akkord.protocol.services.access;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
-import akkord.protocol.security.Caller;
 import akkord.protocol.services.rights.MethodRow;
 import com.google.protobuf.Message;
 import io.grpc.Status;
@@ -17,15 +16,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Hands out services with a {@link GuardedCall} around every method. They are proxies, so that a method that is added to a service
- * cannot be left unguarded: without a row it is refused.
+ * Wraps every method of the services in a {@link GuardedCall}. The wrappers are proxies, so a new method cannot be left
+ * unguarded: it is refused until it has a row in the table of rights.
  */
 public final class GuardedServices {
     private final GuardContext context;
     private final Map<Class<?>, Object> services = new HashMap<>();
     private final Map<Method, MethodRow> rows = new HashMap<>();
 
-    /** @param name as gRPC has it: {@code akkord.v1.Topics} */
+    /** @param name the gRPC name, such as {@code akkord.v1.Topics} */
     public record Service<S>(String name, Class<S> type, S unguarded) {}
 
     public GuardedServices(List<? extends Service<?>> all, Map<String, MethodRow> table, GuardContext context) {
@@ -44,8 +43,8 @@ public final class GuardedServices {
     public CallerServices of(Login login) {
         return new CallerServices() {
             @Override
-            public Caller caller() {
-                return login.caller();
+            public Login login() {
+                return login;
             }
 
             @Override

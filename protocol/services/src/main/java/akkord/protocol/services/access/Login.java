@@ -1,16 +1,26 @@
 package akkord.protocol.services.access;
 
 import akkord.protocol.security.Caller;
+import com.google.common.hash.HashCode;
 import io.grpc.Status;
 import java.util.function.BooleanSupplier;
 
 /**
- * Who has sent a request, and for how long that holds.
+ * An authenticated client.
  *
  * @param clientId for quotas; empty if the client names none
  * @param holds false once the token has expired, or the user is removed or has another password
+ * @param fingerprint a hash of the password or token, which tells two logins of one user apart
  */
-public record Login(Caller caller, String clientId, BooleanSupplier holds) {
+public record Login(Caller caller, String clientId, BooleanSupplier holds, HashCode fingerprint) {
+
+    private static final HashCode NO_SECRET = HashCode.fromInt(0);
+
+    /** A login without a password or token. It never expires. */
+    public static Login permanent(Caller caller, String clientId) {
+        return new Login(caller, clientId, () -> true, NO_SECRET);
+    }
+
     void verify() {
         if (!holds.getAsBoolean())
             throw Status.UNAUTHENTICATED

@@ -1,7 +1,7 @@
 /**
- * Who calls at the gRPC port, and the services as that caller may use them: credentials, the guard around every method, quotas.
- * Also how this node calls the ports of the others.
- * Knows the services by their generated interfaces only; what each method needs is in {@code rights}.
+ * Logins, and the guard that checks a client's rights and quotas around every method of the services. Also how this node calls the
+ * gRPC ports of the others. Knows the services only by their generated interfaces; the rights that each method needs are in
+ * {@code rights}.
  */
 @NullMarked
 package akkord.protocol.services.access;

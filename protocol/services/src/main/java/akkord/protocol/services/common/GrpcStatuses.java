@@ -3,7 +3,6 @@ package akkord.protocol.services.common;
 import akka.grpc.GrpcServiceException;
 import akka.grpc.Trailers;
 import akka.grpc.internal.MissingParameterException;
-import akka.http.scaladsl.model.http2.PeerClosedStreamException;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
@@ -156,8 +155,6 @@ public final class GrpcStatuses {
         if (cause instanceof GrpcServiceException known) return known.status();
         if (cause instanceof StatusRuntimeException known) return known.getStatus();
         if (cause instanceof StatusException known) return known.getStatus();
-        // nobody is left to be told, and nothing is wrong
-        if (cause instanceof PeerClosedStreamException) return Status.CANCELLED;
         if (cause instanceof MissingParameterException)
             return Status.INVALID_ARGUMENT.withDescription("the call has ended without its message");
         if (cause instanceof InvalidProtocolBufferException)

@@ -8,9 +8,10 @@ import akka.stream.javadsl.TLSPlacebo;
 import akkord.protocol.door.grpc.port.HttpPort;
 import akkord.protocol.door.grpc.port.PortAccess;
 import akkord.protocol.services.access.DoorSecurity;
-import akkord.protocol.services.monitor.MonitorService;
+import akkord.protocol.services.node.DoorContext;
+import akkord.protocol.services.node.HealthService;
+import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.services.rights.MethodRights;
-import akkord.protocol.share.DeadLetters;
 import com.typesafe.config.Config;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,28 +27,24 @@ public final class GrpcDoor {
     private final HttpPort server;
     private final PortPage page;
     private final GuardedRequests requests;
-    private final DeadLetters letters;
-    private final MonitorService monitor;
     private final String host;
     private final int port;
 
-    private GrpcDoor(ActorSystem<?> system, DoorContext context, String host, int port) {
+    private GrpcDoor(NodeServices services, String host, int port) {
         this.host = host;
         this.port = port;
+        ActorSystem<?> system = services.system();
         settings = DoorSettings.from(system.settings().config());
         page = new PortPage(system, settings.refusedDrainBytesMax());
-        GrpcServices.Services made = GrpcServices.create(system, context, settings);
-        health = made.health();
-        letters = made.letters();
-        monitor = made.monitor();
-        requests = new GuardedRequests(system, context, settings, made);
+        health = services.health();
+        requests = new GuardedRequests(services, settings);
         server = new HttpPort(
-                system.classicSystem(), serverSettings(system.settings().config()), protection(context.security()));
+                system.classicSystem(), serverSettings(system.settings().config()), protection(services.security()));
     }
 
     /**
-     * Loads what the first connection would otherwise wait for and what needs nothing else: the stand-in for TLS that
-     * Akka HTTP gives a connection without it reads the JDK's certificates.
+     * Loads classes that would delay the first connection. Akka HTTP's TLS placebo, which plaintext connections use, reads the
+     * JDK's certificates.
      */
     public static void preload() {
         TLSPlacebo.getInstance();
@@ -55,32 +52,22 @@ public final class GrpcDoor {
     }
 
     /**
-     * Makes the services and what they need, but does not open the port yet.
+     * Builds the server, but does not open the port yet.
      *
      * @param port 0: any free one, see {@link OpenDoor#port}
      */
-    public static GrpcDoor prepare(ActorSystem<?> system, DoorContext context, String host, int port) {
-        return new GrpcDoor(system, context, host, port);
+    public static GrpcDoor prepare(NodeServices services, String host, int port) {
+        return new GrpcDoor(services, host, port);
     }
 
-    /** Writes them by the same ways as clients do; also before the door is open, and with it closed. */
-    public DeadLetters deadLetters() {
-        return letters;
-    }
-
-    /** Without any check of rights: for the node, to start its sampling. */
-    public MonitorService monitor() {
-        return monitor;
-    }
-
-    /** For whatever else is served on this port. */
+    /** Logs in the requests of plain HTTP on this port. */
     public PortAccess access() {
         return requests;
     }
 
     /** Makes the services and opens the door. */
     public static CompletionStage<OpenDoor> bind(ActorSystem<?> system, DoorContext context, String host, int port) {
-        return prepare(system, context, host, port).open();
+        return prepare(new NodeServices(system, context), host, port).open();
     }
 
     /**
@@ -92,7 +79,7 @@ public final class GrpcDoor {
         return open(request -> CompletableFuture.completedFuture(page.answer(request)));
     }
 
-    /** @param plainHttp gets what is not gRPC, and has it authenticated by {@link #access} */
+    /** @param plainHttp handles the requests that are not gRPC, and authenticates them with {@link #access} */
     public CompletionStage<OpenDoor> open(Function<HttpRequest, CompletionStage<HttpResponse>> plainHttp) {
         return server.bind(
                         host,

@@ -4,6 +4,7 @@ import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.grpc.javadsl.GrpcExceptionHandler;
 import akka.grpc.javadsl.GrpcMarshalling;
+import akka.grpc.javadsl.ServerReflection;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -14,13 +15,12 @@ import akka.stream.Graph;
 import akka.util.ByteString;
 import akkord.protocol.door.grpc.port.Exchange;
 import akkord.protocol.door.grpc.port.PortAccess;
+import akkord.protocol.door.grpc.port.PortStatuses;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.services.access.CallerServices;
-import akkord.protocol.services.access.DoorSecurity;
-import akkord.protocol.services.access.GuardContext;
-import akkord.protocol.services.access.GuardedServices;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.client.Client;
+import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.rights.MethodRow;
 import io.grpc.Status;
@@ -31,8 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The way of a gRPC request to its service: credentials first, before a message is read; then a {@link FrameGuard}, since Akka gRPC
- * bounds neither messages nor gzip, and for clients the {@link MessageAdmission} to the memory budget.
+ * Passes a gRPC request to its service. It checks the credentials before it reads a message. A {@link FrameGuard} then limits the
+ * messages and their gzip, which Akka gRPC does not, and {@link MessageAdmission} reserves memory for those of clients.
  */
 final class GuardedRequests implements PortAccess {
     private static final String ENCODING = "grpc-encoding";
@@ -45,34 +45,26 @@ final class GuardedRequests implements PortAccess {
     private final ActorSystem<?> system;
     private final long budgetBytes;
     private final DoorSettings settings;
-    private final Logins logins;
-    private final GrpcServices.Services services;
-    private final GuardedServices guarded;
+    private final RequestLogins logins;
+    private final NodeServices services;
+    private final Function<HttpRequest, CompletionStage<HttpResponse>> reflection;
     private final Map<String, ServiceRow<?>> byName = new HashMap<>();
 
-    GuardedRequests(ActorSystem<?> system, DoorContext context, DoorSettings settings, GrpcServices.Services services) {
-        this.system = system;
+    GuardedRequests(NodeServices services, DoorSettings settings) {
+        this.system = services.system();
         this.settings = settings;
         this.services = services;
         budgetBytes = NodeMemory.of(system).limits().heapBytes();
-        DoorSecurity security = context.security();
-        logins = new Logins(security, context.metadata(), system.executionContext());
-        services.rows().forEach(row -> byName.put(row.description().name(), row));
-        guarded = new GuardedServices(
-                services.rows().stream().map(ServiceRow::unguarded).toList(),
-                MethodRights.rows(),
-                new GuardContext(
-                        security.authorizer(),
-                        security.quotas(),
-                        context.metadata(),
-                        system.executionContext(),
-                        settings.recheckInterval(),
-                        settings.quotaWaitMax()));
+        logins = new RequestLogins(services.security(), services.logins(), system.executionContext());
+        reflection = ServerReflection.create(
+                GrpcServices.PUBLIC.stream().map(ServiceRow::description).toList(), system);
+        GrpcServices.PUBLIC.forEach(row -> byName.put(row.description().name(), row));
+        byName.put(GrpcServices.PEERS.description().name(), GrpcServices.PEERS);
     }
 
     @Override
-    public CompletionStage<CallerServices> authenticate(HttpRequest request) {
-        return logins.of(request).thenApply(guarded::of);
+    public CompletionStage<Client> authenticate(HttpRequest request) {
+        return logins.of(request).thenApply(services::client);
     }
 
     @Override
@@ -100,7 +92,8 @@ final class GuardedRequests implements PortAccess {
                             .withDescription("there is no such call")
                             .asRuntimeException());
         if (row.audience() == MethodRow.Audience.ANYBODY)
-            return serve(request, method, guarded.of(Logins.anonymous(request)), STRANGERS_MESSAGE_BYTES_MAX);
+            return serve(
+                    request, method, services.client(RequestLogins.anonymous(request)), STRANGERS_MESSAGE_BYTES_MAX);
         return authenticate(request)
                 .handle((caller, refused) -> refused == null
                         ? serve(request, method, caller, settings.messageBytesMax())
@@ -112,7 +105,7 @@ final class GuardedRequests implements PortAccess {
             HttpRequest request, String method, CallerServices caller, int messageBytesMax) {
         ServiceRow<?> service = byName.get(method.substring(0, method.indexOf('/')));
         Function<HttpRequest, CompletionStage<HttpResponse>> handler =
-                service == null ? services.reflection() : service.handler(caller, system);
+                service == null ? reflection : service.handler(caller, system);
         String encoding = request.getHeader(ENCODING).map(HttpHeader::value).orElse("identity");
         FrameGuardStage guard = guard(encoding, messageBytesMax);
         Exchange exchange = Exchange.of(request).orElseThrow();
@@ -135,7 +128,7 @@ final class GuardedRequests implements PortAccess {
         return GrpcMarshalling.<HttpResponse>negotiated(
                         request.removeHeader(ENCODING),
                         (reader, writer) -> CompletableFuture.completedFuture(
-                                GrpcExceptionHandler.standard(why, ignored -> GrpcStatuses::trailers, writer, system)))
+                                GrpcExceptionHandler.standard(why, ignored -> PortStatuses::trailers, writer, system)))
                 .orElseGet(() -> CompletableFuture.completedFuture(
                         HttpResponse.create().withStatus(StatusCodes.UNSUPPORTED_MEDIA_TYPE)));
     }

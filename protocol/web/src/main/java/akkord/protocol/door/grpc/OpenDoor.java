@@ -2,11 +2,13 @@ package akkord.protocol.door.grpc;
 
 import akka.stream.javadsl.Tcp.ServerBinding;
 import akkord.protocol.door.grpc.port.HttpPort;
+import akkord.protocol.services.node.Door;
+import akkord.protocol.services.node.HealthService;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** A door that clients can call at. */
-public final class OpenDoor {
+/** The gRPC port while it accepts connections. */
+public final class OpenDoor implements Door.Open {
 
     private final ServerBinding binding;
     private final HttpPort connections;
@@ -24,13 +26,15 @@ public final class OpenDoor {
         return binding.localAddress().getPort();
     }
 
-    /** Says that the node stops serving and takes no new connections; calls go on. */
+    /** Sets the health to NOT_SERVING and accepts no new connections. Calls in progress continue. */
+    @Override
     public CompletionStage<Void> unbind() {
         health.stop();
         return binding.unbind().thenApply(done -> null);
     }
 
     /** After {@link #unbind}: waits for the calls in progress, then ends those that are left and all connections. */
+    @Override
     public CompletionStage<Void> drain() {
         return unbind().thenCompose(unbound -> connections.terminate(deadline)).thenApply(done -> null);
     }

@@ -6,14 +6,13 @@ import akka.grpc.Trailers;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.Function;
+import akkord.protocol.door.grpc.port.PortStatuses;
 import akkord.protocol.services.access.CallerServices;
-import akkord.protocol.services.access.GuardedServices;
-import akkord.protocol.services.common.GrpcStatuses;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import java.util.concurrent.CompletionStage;
 
 /** One row of the table in {@link GrpcServices}. */
-record ServiceRow<S>(ServiceDescription description, Class<S> type, S service, Handlers<S> handlers) {
+record ServiceRow<S>(ServiceDescription description, Class<S> type, Handlers<S> handlers) {
 
     /** The generated {@code XHandlerFactory::create}. */
     @FunctionalInterface
@@ -33,13 +32,9 @@ record ServiceRow<S>(ServiceDescription description, Class<S> type, S service, H
                 .findMethodByName(fullName.substring(slash + 1));
     }
 
-    GuardedServices.Service<S> unguarded() {
-        return new GuardedServices.Service<>(description.name(), type, service);
-    }
-
     /** A handler is only a closure, so each request can have one for its caller. */
     akka.japi.function.Function<HttpRequest, CompletionStage<HttpResponse>> handler(
             CallerServices caller, ClassicActorSystemProvider system) {
-        return handlers.create(caller.service(type), ignored -> GrpcStatuses::trailers, system);
+        return handlers.create(caller.service(type), ignored -> PortStatuses::trailers, system);
     }
 }

@@ -7,7 +7,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Source;
 import akkord.protocol.security.Caller;
-import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.client.Client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.Map;
@@ -23,7 +23,7 @@ public final class HttpCall {
     private final Map<String, String> variables;
     private final byte[] body;
     private final Bodies.Share memory;
-    private final @Nullable CallerServices services;
+    private final @Nullable Client client;
     private final OpenStreams streams;
 
     HttpCall(
@@ -31,13 +31,13 @@ public final class HttpCall {
             Map<String, String> variables,
             byte[] body,
             Bodies.Share memory,
-            @Nullable CallerServices services,
+            @Nullable Client client,
             OpenStreams streams) {
         this.request = request;
         this.variables = variables;
         this.body = body;
         this.memory = memory;
-        this.services = services;
+        this.client = client;
         this.streams = streams;
     }
 
@@ -48,16 +48,16 @@ public final class HttpCall {
 
     /** A gRPC service, such as {@code Topics.class}, as the caller may use it. */
     public <S> S service(Class<S> service) {
-        return services().service(service);
+        return client().service(service);
     }
 
     public Caller caller() {
-        return services().caller();
+        return client().caller();
     }
 
-    /** For what outlives the request, and must not hold its body. */
-    public CallerServices services() {
-        return requireNonNull(services, "a route without credentials has no services");
+    /** Objects that outlive the request keep this instead of the call, which holds the body. */
+    public Client client() {
+        return requireNonNull(client, "a route without credentials has no client");
     }
 
     /** What stands in the place of {@code {variable}} in the route's path, decoded. */

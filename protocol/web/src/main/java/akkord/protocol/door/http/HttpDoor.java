@@ -9,7 +9,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akkord.protocol.door.grpc.port.Exchange;
 import akkord.protocol.door.grpc.port.PortAccess;
-import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.client.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -66,7 +66,7 @@ public final class HttpDoor {
         if (match.route().isOpen()) return handle(request, match, body, null);
         sites.check(request, match.route().isPage());
         return access.authenticate(request)
-                .thenCompose(services -> counted(request, () -> handle(request, match, body, services)));
+                .thenCompose(client -> counted(request, () -> handle(request, match, body, client)));
     }
 
     /** Only after the login: strangers who wait for their refusal must not take the places of users. */
@@ -85,10 +85,10 @@ public final class HttpDoor {
     }
 
     private CompletionStage<HttpResponse> handle(
-            HttpRequest request, RouteTable.Match match, RequestBody body, @Nullable CallerServices services) {
+            HttpRequest request, RouteTable.Match match, RequestBody body, @Nullable Client client) {
         Route route = match.route();
         return body.read(route.accepted().keySet()).thenCompose(bytes -> route.handler()
-                .handle(new HttpCall(request, match.variables(), bytes, body.share(), services, streams)));
+                .handle(new HttpCall(request, match.variables(), bytes, body.share(), client, streams)));
     }
 
     private HttpResponse refusal(HttpRequest request, HttpError error) {

@@ -4,12 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
-import akkord.protocol.domain.RefusedException;
+import akkord.protocol.door.grpc.port.PortStatuses;
 import akkord.protocol.grpc.v1.Failure;
+import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.common.GrpcStatuses;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -27,20 +27,15 @@ public final class HttpError extends RuntimeException {
         this.code = code;
     }
 
-    /** Of whatever a handler or a service has failed with; a fault of the node is logged. */
+    /** Converts any exception of a handler or a service; a fault of the node is logged. */
     public static HttpError of(Throwable failure) {
         Throwable cause = GrpcStatuses.cause(failure);
         if (cause instanceof HttpError known) return known;
-        Status status = GrpcStatuses.of(cause);
-        return of(
-                status.getCode(),
-                cause instanceof RefusedException refused
-                        ? refused.refusal().code().name()
-                        : "",
-                Objects.requireNonNullElse(status.getDescription(), "the call has ended as " + status.getCode()));
+        CallFailure call = CallFailure.of(PortStatuses.translate(cause));
+        return new HttpError(code(call), call.getMessage());
     }
 
-    /** The answer of a call, or none where the call says that there is no such thing. */
+    /** The result of a call, or empty if it fails with 404. */
     public static <T> CompletionStage<Optional<T>> ifFound(Supplier<CompletionStage<T>> call) {
         return completedFuture(call)
                 .thenCompose(Supplier::get)
@@ -52,20 +47,19 @@ public final class HttpError extends RuntimeException {
                 });
     }
 
-    /** Of the part of a service's answer that was refused. */
+    /** Converts the refusal of one part of a service's response. */
     public static HttpError of(Failure failure) {
-        return of(Status.fromCodeValue(failure.getCode()).getCode(), failure.getReason(), failure.getMessage());
+        return of(CallFailure.of(failure));
     }
 
-    /** @param reason the name of the error in Kafka's protocol, or empty */
-    private static HttpError of(Status.Code status, String reason, String sentence) {
-        int code =
-                switch (reason) {
-                    case "UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID" -> 40401;
-                    case "MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE" -> 413;
-                    default -> code(status);
-                };
-        return new HttpError(code, sentence);
+    private static int code(CallFailure failure) {
+        if (failure.isTooLarge()) return 413;
+        return switch (failure.reason()) {
+            case "UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID" -> 40401;
+            case CallFailure.UNKNOWN_PARTITION -> 40402;
+            case CallFailure.TOPIC_RECREATED -> 410;
+            default -> code(failure.code());
+        };
     }
 
     private static int code(Status.Code status) {
@@ -91,6 +85,11 @@ public final class HttpError extends RuntimeException {
     /** Whether the same request may succeed in a moment. */
     public boolean isRetriable() {
         return status() == 429 || status() == 503 || status() == 504;
+    }
+
+    /** As {@link CallFailure#isRecoverable}. */
+    public boolean isRecoverable() {
+        return isRetriable() || status() == 404 || status() == 416;
     }
 
     public ObjectNode json() {

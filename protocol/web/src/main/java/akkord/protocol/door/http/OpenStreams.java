@@ -21,6 +21,7 @@ import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.services.client.QueuedElements;
 import com.google.common.base.Splitter;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -57,7 +58,7 @@ final class OpenStreams {
                 .recover(last(error -> ServerEvent.of("failure", error.json())))
                 .map(ServerEvent::bytes)
                 .map(Pieces::of)
-                .via(Pieces.<ByteString>oneByOne())
+                .via(QueuedElements.<ByteString>oneByOne())
                 .batchWeighted(Pieces.BYTES, event -> (long) event.size(), event -> event, ByteString::concat)
                 .keepAlive(settings.heartbeatInterval(), () -> HEARTBEAT)
                 .prepend(Source.single(FIRST))
@@ -148,7 +149,7 @@ final class OpenStreams {
                 new ArrayDeque<>(Splitter.fixedLength(Pieces.BYTES).splitToList(new String(json, UTF_8)));
         CompletableFuture<List<Message>> sent = new CompletableFuture<>();
         Source<String, ?> text = Source.single(pieces)
-                .via(Pieces.<String>oneByOne())
+                .via(QueuedElements.<String>oneByOne())
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> sent.complete(List.of())));
         return Source.<Message>single(TextMessage.create(text))
                 .concat(Source.completionStage(sent).mapConcat(none -> none));

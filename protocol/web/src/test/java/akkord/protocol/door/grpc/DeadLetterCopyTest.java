@@ -11,6 +11,7 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.partition.Acks;
+import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DeadLetter.Cause;
 import akkord.protocol.share.DeadLetters;
@@ -35,8 +36,7 @@ class DeadLetterCopyTest extends DoorCalls {
     @BeforeAll
     static void open() {
         door = new RunningDoor("akkord.grpc.dead-letters.copy-size-max = 2 KiB");
-        letters = GrpcDoor.prepare(door.system, door.node.context(), "127.0.0.1", 0)
-                .deadLetters();
+        letters = new NodeServices(door.system, door.node.context()).deadLetters();
     }
 
     @AfterEach

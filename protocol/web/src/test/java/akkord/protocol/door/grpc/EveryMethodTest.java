@@ -20,6 +20,7 @@ import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.access.GuardedServices;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.node.ServiceSettings;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.rights.MethodRow;
 import akkord.protocol.services.topic.TopicContext;
@@ -70,7 +71,7 @@ class EveryMethodTest {
     @Test
     void aMethodWithoutARowIsRefusedEvenToANode() {
         MemoryNode node = door.running.node;
-        TopicContext context = node.context().forTopics(DoorSettings.from(ConfigFactory.load()));
+        TopicContext context = node.context().forTopics(ServiceSettings.from(ConfigFactory.load()));
         Topics topics = new TopicsService(context, new TopicCreation(door.running.system, context), peer -> {
             throw new AssertionError("no call is forwarded");
         });
@@ -78,7 +79,7 @@ class EveryMethodTest {
                 List.of(new GuardedServices.Service<>(Topics.name, Topics.class, topics)),
                 Map.of(),
                 new GuardContext(Authorizer.NONE, QuotaLedger.NONE, node, Runnable::run, Duration.ZERO, Duration.ZERO));
-        Topics guarded = services.of(new Login(Caller.node(InetAddress.getLoopbackAddress()), "", () -> true))
+        Topics guarded = services.of(Login.permanent(Caller.node(InetAddress.getLoopbackAddress()), ""))
                 .service(Topics.class);
         SecuredDoor.assertRefused(
                 () -> guarded.list(ListTopicsRequest.getDefaultInstance()), Status.Code.UNIMPLEMENTED, "no row");

@@ -3,6 +3,7 @@ package akkord.protocol.door.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.scaladsl.model.http2.PeerClosedStreamException;
+import akkord.protocol.door.grpc.port.PortStatuses;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
@@ -54,7 +55,7 @@ class FaultsTest extends DoorCalls {
 
     @Test
     void aClientThatGoesAwayIsNoFaultOfTheNode() {
-        assertThat(GrpcStatuses.of(new PeerClosedStreamException(3, "CANCEL", 8))
+        assertThat(GrpcStatuses.of(PortStatuses.translate(new PeerClosedStreamException(3, "CANCEL", 8)))
                         .getCode())
                 .isEqualTo(Code.CANCELLED);
     }

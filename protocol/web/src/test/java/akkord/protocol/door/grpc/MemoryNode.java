@@ -40,6 +40,7 @@ import akkord.protocol.partition.LogFolders;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.services.access.DoorSecurity;
+import akkord.protocol.services.node.DoorContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;

@@ -12,7 +12,7 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.stream.javadsl.Source;
 import akkord.protocol.door.grpc.port.PortAccess;
 import akkord.protocol.door.http.produce.ProduceRoutes;
-import akkord.protocol.door.http.produce.Producers;
+import akkord.protocol.door.http.produce.RecordBodies;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Producer;
@@ -24,6 +24,9 @@ import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.security.Caller;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.access.Login;
+import akkord.protocol.services.client.Client;
+import akkord.protocol.services.client.Clients;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -45,6 +48,7 @@ class HttpDoorTest {
             .withFallback(ConfigFactory.load()));
 
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
+    private final Clients clients = new Clients(KIT.system());
     private boolean isCutOff;
     private final HttpContext context =
             new HttpContext(KIT.system(), new Access(), "node", 8080, "0", () -> isCutOff, new CompletableFuture<>());
@@ -52,13 +56,13 @@ class HttpDoorTest {
             context,
             List.of(
                     Route.get("/work", "").answers(200).to(call -> work),
-                    new ProduceRoutes(new Producers(context)).all().get(0)));
+                    new ProduceRoutes(RecordBodies.of(context)).all().get(0)));
 
     /** Users are let in at once, and the others wait for ever. */
     private final class Access implements PortAccess, CallerServices, Producer {
         @Override
-        public Caller caller() {
-            return Caller.anonymous(InetAddress.getLoopbackAddress());
+        public Login login() {
+            return Login.permanent(Caller.anonymous(InetAddress.getLoopbackAddress()), "");
         }
 
         @Override
@@ -82,8 +86,10 @@ class HttpDoorTest {
         }
 
         @Override
-        public CompletionStage<CallerServices> authenticate(HttpRequest request) {
-            return request.getHeader("User").isPresent() ? completedFuture(this) : new CompletableFuture<>();
+        public CompletionStage<Client> authenticate(HttpRequest request) {
+            return request.getHeader("User").isPresent()
+                    ? completedFuture(clients.of(this))
+                    : new CompletableFuture<>();
         }
 
         @Override

@@ -1,7 +1,7 @@
 package akkord.protocol.door.grpc.port;
 
 import akka.http.javadsl.model.HttpRequest;
-import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.client.Client;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -14,7 +14,7 @@ public interface PortAccess {
      * @return fails with a {@code StatusRuntimeException} that has a sentence: UNAUTHENTICATED, or UNAVAILABLE, after which clients
      *     try again, when the credentials cannot be checked now
      */
-    CompletionStage<CallerServices> authenticate(HttpRequest request);
+    CompletionStage<Client> authenticate(HttpRequest request);
 
     /** The schemes of {@code Authorization} that are taken, "Basic" and "Bearer"; none where no credentials are asked for. */
     List<String> schemes();

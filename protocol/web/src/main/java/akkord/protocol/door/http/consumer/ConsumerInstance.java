@@ -3,18 +3,18 @@ package akkord.protocol.door.http.consumer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.consumer.ConsumerMessages.Commit;
 import akkord.protocol.door.http.consumer.ConsumerMessages.Seek;
-import akkord.protocol.door.http.topic.TopicCalls;
-import akkord.protocol.door.http.topic.TopicCalls.Bounds;
 import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.services.client.HeldRecords;
+import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.client.TopicCalls.Bounds;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.collect.Maps;
 import java.util.Collection;
@@ -227,7 +227,7 @@ final class ConsumerInstance {
         return membership
                 .end()
                 .map(why -> leave().thenRun(() -> {
-                    if (!TopicCalls.isRecoverable(why) && why.status() != 401) throw why;
+                    if (!why.isRecoverable() && why.status() != 401) throw why;
                 }))
                 .orElse(DONE);
     }
@@ -365,7 +365,7 @@ final class ConsumerInstance {
         giveBackAfter(handout, held.bytes());
         return handout.thenCompose(taken -> {
             if (!taken.isEmpty() || errors.isEmpty()) return completedFuture(taken);
-            for (HttpError error : errors) if (!TopicCalls.isRecoverable(error)) throw error;
+            for (HttpError error : errors) if (!error.isRecoverable()) throw error;
             nextCheckMillis = Long.MIN_VALUE;
             return pause();
         });

@@ -3,9 +3,9 @@ package akkord.protocol.door.http.consumer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.Cancellable;
-import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
+import akkord.protocol.services.client.HeldRecords;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package akkord.protocol.door.http.consumer;
 
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpError;
-import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.services.client.HeldRecords;
+import akkord.protocol.services.client.TopicCalls;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,7 +2,6 @@ package akkord.protocol.door.http.consumer;
 
 import akka.http.javadsl.model.HttpResponse;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpCall;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
@@ -11,9 +10,10 @@ import akkord.protocol.door.http.Route;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.format.RestV2;
-import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
+import akkord.protocol.services.client.HeldRecords;
+import akkord.protocol.services.client.TopicCalls;
 import com.google.common.net.UrlEscapers;
 import java.util.HashSet;
 import java.util.List;
@@ -144,7 +144,7 @@ public final class ConsumerRoutes {
     /** The group is asked first, so that nobody without a right to it takes up an instance. */
     private CompletionStage<HttpResponse> create(HttpCall call) {
         ConsumerOptions options = ConsumerOptions.parse(call.path("group"), call.json(), settings);
-        return new GroupOffsets(call.services(), options.group())
+        return new GroupOffsets(call.client(), options.group())
                 .committed()
                 .thenCompose(
                         allowed -> call.service(Cluster.class).describe(DescribeClusterRequest.getDefaultInstance()))
@@ -182,7 +182,7 @@ public final class ConsumerRoutes {
     private static CompletionStage<HttpResponse> committed(HttpCall call) {
         Optional<Set<TopicPartition>> asked =
                 call.json().isEmpty() ? Optional.empty() : Optional.of(new HashSet<>(partitions(call)));
-        return new GroupOffsets(call.services(), call.path("group")).committed().thenApply(all -> {
+        return new GroupOffsets(call.client(), call.path("group")).committed().thenApply(all -> {
             asked.ifPresent(all.keySet()::retainAll);
             return ConsumerMessages.offsets(all.values());
         });
@@ -219,7 +219,7 @@ public final class ConsumerRoutes {
     }
 
     private static TopicCalls topics(HttpCall call) {
-        return new TopicCalls(call.services());
+        return call.client().topics();
     }
 
     private static String escaped(String segment) {

@@ -1,7 +1,7 @@
 package akkord.protocol.door.http.consumer;
 
 import akkord.protocol.door.http.HttpError;
-import akkord.protocol.door.http.topic.TopicCalls;
+import akkord.protocol.services.client.TopicCalls;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;

@@ -5,18 +5,20 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.NotUsed;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Source;
-import akkord.protocol.door.http.HeldRecords;
 import akkord.protocol.door.http.HttpCall;
-import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Route;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.ServerEvent;
 import akkord.protocol.door.http.format.RecordFormat;
-import akkord.protocol.door.http.produce.Producers;
-import akkord.protocol.door.http.topic.TopicCalls;
+import akkord.protocol.door.http.produce.ReceiptJson;
+import akkord.protocol.door.http.produce.RecordBodies;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.services.client.Client;
+import akkord.protocol.services.client.Publisher;
+import akkord.protocol.services.client.StreamPosition;
+import akkord.protocol.services.client.TopicCalls;
 import com.google.common.base.Splitter;
 import java.util.List;
 import java.util.Set;
@@ -28,14 +30,10 @@ public final class FollowRoutes {
 
     private static final String FROM = "beginning, end, or the next offset of each partition, such as 0:15,1:7";
 
-    private final FollowSettings settings;
-    private final HeldRecords held;
-    private final Producers producers;
+    private final RecordBodies bodies;
 
-    public FollowRoutes(HttpContext context, HeldRecords held, Producers producers) {
-        this.held = held;
-        this.settings = FollowSettings.from(context.config().getConfig("follow"));
-        this.producers = producers;
+    public FollowRoutes(RecordBodies bodies) {
+        this.bodies = bodies;
     }
 
     public List<Route> all() {
@@ -66,30 +64,30 @@ public final class FollowRoutes {
 
     private CompletionStage<HttpResponse> socket(HttpCall call) {
         RecordFormat format = format(call);
-        Producers.Lease producer = producers.lease(call);
+        Publisher publisher = call.client().publisher();
         return call.query("from")
                 .map(from -> follow(call, from))
                 .orElseGet(() -> nothing(call))
                 .thenApply(events -> call.socket(
-                        message -> write(producer, call.path("topic"), format, message),
+                        message -> write(publisher, call.path("topic"), format, message),
                         events.map(StreamEvent::toMessage)
-                                .watchTermination((ignored, ended) ->
-                                        ended.whenComplete((done, failure) -> producer.giveBack()))));
+                                .watchTermination(
+                                        (ignored, ended) -> ended.whenComplete((done, failure) -> publisher.close()))));
     }
 
-    /** Who may not know of the topic gets no socket. It need not exist, since a write may create it. */
+    /** The socket needs the right to describe the topic. The topic need not exist, since a write may create it. */
     private static CompletionStage<Source<StreamEvent, NotUsed>> nothing(HttpCall call) {
-        return HttpError.ifFound(() -> new TopicCalls(call.services()).describe(call.path("topic")))
+        return HttpError.ifFound(() -> call.client().topics().describe(call.path("topic")))
                 .thenApply(allowed -> Source.never());
     }
 
-    private CompletionStage<byte[]> write(Producers.Lease producer, String topic, RecordFormat format, byte[] message) {
-        return completedFuture(producers.reader(message))
-                .thenCompose(reader -> producer.write(topic, reader.records(format)))
+    private CompletionStage<byte[]> write(Publisher publisher, String topic, RecordFormat format, byte[] message) {
+        return completedFuture(bodies.reader(message))
+                .thenCompose(reader -> publisher.publishReserved(topic, reader.records(format)))
                 .thenApply(receipt -> Json.write(out -> {
                     out.writeStartObject();
                     out.writeStringField("type", "produced");
-                    receipt.writeField(out);
+                    ReceiptJson.writeField(out, receipt);
                     out.writeEndObject();
                 }))
                 .exceptionally(
@@ -97,14 +95,36 @@ public final class FollowRoutes {
     }
 
     private CompletionStage<Source<StreamEvent, NotUsed>> follow(HttpCall call, String from) {
-        TopicCalls topics = new TopicCalls(call.services());
-        return topics.describe(call.path("topic")).thenCompose(topic -> {
+        Client client = call.client();
+        return client.topics().describe(call.path("topic")).thenCompose(topic -> {
             boolean isOffsets = !from.equals("beginning") && !from.equals("end");
-            StreamPosition position = isOffsets ? StreamPosition.parse(from, topic) : new StreamPosition(topic.getId());
-            TopicTail tail = new TopicTail(
-                    topics, settings, held.share(), topic.getName(), chosen(call, topic), format(call), position);
-            return from.equals("end") ? tail.fromEnd(topic) : tail.fromPosition(topic);
+            StreamPosition position = isOffsets ? position(from, topic) : new StreamPosition(topic.getId());
+            Set<Integer> partitions = chosen(call, topic);
+            RecordFormat format = format(call);
+            return (from.equals("end")
+                            ? client.followFromEnd(topic, partitions)
+                            : client.follow(topic, partitions, position))
+                    .thenApply(events -> events.map(event -> StreamEvent.of(event, format)));
         });
+    }
+
+    /** @param text as {@link StreamPosition} writes it; the topic's id is optional */
+    private static StreamPosition position(String text, TopicDescription topic) {
+        List<String> halves = Splitter.on('@').limit(2).splitToList(text);
+        StreamPosition position = new StreamPosition(halves.size() == 2 ? halves.get(1) : topic.getId());
+        for (String entry : Splitter.on(',').omitEmptyStrings().split(halves.get(0))) {
+            List<String> numbers = Splitter.on(':').splitToList(entry);
+            if (numbers.size() != 2)
+                throw new HttpError(
+                        400,
+                        "a stream is read from beginning, end, or partitions with offsets such as 0:15,1:7, not from \""
+                                + entry + "\"");
+            position.move(
+                    (int) HttpCall.number("a partition", numbers.get(0), Integer.MAX_VALUE),
+                    HttpCall.number("an offset", numbers.get(1), Long.MAX_VALUE));
+        }
+        position.check(topic);
+        return position;
     }
 
     private static Set<Integer> chosen(HttpCall call, TopicDescription topic) {

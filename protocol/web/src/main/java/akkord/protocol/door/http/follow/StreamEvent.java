@@ -1,41 +1,33 @@
 package akkord.protocol.door.http.follow;
 
-import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.ServerEvent;
 import akkord.protocol.door.http.format.RecordFormat;
-import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.services.client.TailEvent;
 
 /**
- * What a client that follows a topic is told.
+ * A {@link TailEvent} as JSON.
  *
- * @param position where to go on behind this event
- * @param fields writes the rest of it
+ * @param position where the client continues after this event
+ * @param fields writes the other fields
  */
 record StreamEvent(String type, String position, Json.Writer fields) {
 
     private static final String RECORD = "record";
 
-    /** Comes first, so that a client that began at the end and saw no record yet has a position, too. */
-    static StreamEvent start(StreamPosition position) {
-        return new StreamEvent("start", position.toString(), out -> {});
-    }
-
-    static StreamEvent record(
-            StreamPosition behind, RecordFormat format, TopicPartition partition, FetchedRecord record) {
-        return new StreamEvent(RECORD, behind.toString(), out -> {
-            format.writeFields(out, partition, record);
-            RecordFormat.writeDetails(out, record);
-        });
-    }
-
-    /** The offsets from {@code from} to below {@code to} were deleted before they were read. */
-    static StreamEvent gap(StreamPosition behind, int partition, long from, long to) {
-        return new StreamEvent("gap", behind.toString(), out -> {
-            out.writeNumberField("partition", partition);
-            out.writeNumberField("from", from);
-            out.writeNumberField("to", to);
-        });
+    static StreamEvent of(TailEvent event, RecordFormat format) {
+        if (event instanceof TailEvent.Fetched fetched)
+            return new StreamEvent(RECORD, event.position(), out -> {
+                format.writeFields(out, fetched.partition(), fetched.record());
+                RecordFormat.writeDetails(out, fetched.record());
+            });
+        if (event instanceof TailEvent.Gap gap)
+            return new StreamEvent("gap", event.position(), out -> {
+                out.writeNumberField("partition", gap.partition());
+                out.writeNumberField("from", gap.from());
+                out.writeNumberField("to", gap.to());
+            });
+        return new StreamEvent("start", event.position(), out -> {});
     }
 
     ServerEvent toServerEvent() {

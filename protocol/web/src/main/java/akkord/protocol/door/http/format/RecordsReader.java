@@ -5,6 +5,7 @@ import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.services.client.PostedRecord;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;

@@ -11,12 +11,13 @@ import akkord.protocol.door.http.Route;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.format.BinaryMode;
 import akkord.protocol.door.http.format.CloudEvent;
-import akkord.protocol.door.http.format.PostedRecord;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.format.RecordsReader;
 import akkord.protocol.door.http.format.RestV2;
-import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.door.http.topic.TopicRoutes;
+import akkord.protocol.services.client.PostedRecord;
+import akkord.protocol.services.client.Publisher;
+import akkord.protocol.services.client.Receipt;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -25,14 +26,14 @@ import java.util.concurrent.CompletionStage;
 public final class ProduceRoutes {
 
     private static final Schema ANSWER = Schema.OBJECT
-            .with("offsets", Receipt.OFFSETS)
+            .with("offsets", ReceiptJson.OFFSETS)
             .with("key_schema_id", Schema.INTEGER.orNull())
             .with("value_schema_id", Schema.INTEGER.orNull());
 
-    private final Producers producers;
+    private final RecordBodies bodies;
 
-    public ProduceRoutes(Producers producers) {
-        this.producers = producers;
+    public ProduceRoutes(RecordBodies bodies) {
+        this.bodies = bodies;
     }
 
     public List<Route> all() {
@@ -72,30 +73,31 @@ public final class ProduceRoutes {
     }
 
     private CompletionStage<HttpResponse> write(HttpCall call, List<PostedRecord> records) {
-        Producers.Lease producer = producers.lease(call);
-        return producer.write(call.path("topic"), records)
-                .whenComplete((receipt, failure) -> producer.giveBack())
+        Publisher publisher = call.client().publisher();
+        return publisher
+                .publishReserved(call.path("topic"), records)
+                .whenComplete((receipt, failure) -> publisher.close())
                 .thenApply(ProduceRoutes::answer)
                 .exceptionallyCompose(failure -> refusal(call, records, HttpError.of(failure)));
     }
 
-    /** The REST Proxy tells a missing partition from a missing topic, which Kafka's error does not. */
+    /** The REST Proxy has different codes for a missing partition and a missing topic; Kafka has one. */
     private static CompletionStage<HttpResponse> refusal(HttpCall call, List<PostedRecord> records, HttpError error) {
         if (error.status() != 404) return failedFuture(error);
         TopicPartition first = new TopicPartition(
                 call.path("topic"), records.get(0).partition().orElse(0));
-        return new TopicCalls(call.services()).describe(first).thenCompose(exists -> failedFuture(error));
+        return call.client().topics().describe(first).thenCompose(exists -> failedFuture(error));
     }
 
     private List<PostedRecord> records(HttpCall call) {
         String type = call.mediaType();
         if (type.equals(CloudEvent.BATCH_TYPE))
-            return producers.reader(call.body()).events();
-        if (type.equals(CloudEvent.TYPE)) return producers.reader(call.body()).event();
+            return bodies.reader(call.body()).events();
+        if (type.equals(CloudEvent.TYPE)) return bodies.reader(call.body()).event();
         if (BinaryMode.isUsedBy(call.request()))
             return List.of(PostedRecord.anywhere(
                     BinaryMode.read(call.request(), call.body()).binaryRecord()));
-        return producers.reader(call.body()).records(format(type));
+        return bodies.reader(call.body()).records(format(type));
     }
 
     private static RecordFormat format(String type) {
@@ -111,7 +113,7 @@ public final class ProduceRoutes {
     private static HttpResponse answer(Receipt receipt) {
         return RestV2.written(Json.write(out -> {
             out.writeStartObject();
-            receipt.writeField(out);
+            ReceiptJson.writeField(out, receipt);
             out.writeNullField("key_schema_id");
             out.writeNullField("value_schema_id");
             out.writeEndObject();

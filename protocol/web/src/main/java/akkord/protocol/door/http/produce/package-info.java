@@ -1,4 +1,4 @@
-/** Writes what is posted, by streams of the gRPC service, which are idempotent producers and so outlast a change of leaders. */
+/** The routes that publish posted records, through the client's {@code Publisher}. */
 @NullMarked
 package akkord.protocol.door.http.produce;
 

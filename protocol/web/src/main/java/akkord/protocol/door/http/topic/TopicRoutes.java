@@ -19,6 +19,7 @@ import akkord.protocol.grpc.v1.NodeDescription;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.services.client.TopicCalls;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
@@ -130,7 +131,7 @@ public final class TopicRoutes {
     }
 
     private static TopicCalls topics(HttpCall call) {
-        return new TopicCalls(call.services());
+        return call.client().topics();
     }
 
     private static ArrayNode partitions(TopicDescription topic) {

@@ -1,4 +1,4 @@
-package akkord.protocol.door.grpc;
+package akkord.protocol.services.node;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The standard health service: whether this node serves, or is stopping. */
-final class HealthService implements Health {
+public final class HealthService implements Health {
 
     private final Set<String> services;
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
@@ -23,12 +23,12 @@ final class HealthService implements Health {
         this.services = services;
     }
 
-    boolean isServing() {
+    public boolean isServing() {
         return !stopping.isDone();
     }
 
     /** From now on the node does not serve. */
-    void stop() {
+    public void stop() {
         stopping.complete(null);
     }
 

@@ -1,4 +1,4 @@
-package akkord.protocol.door.http.produce;
+package akkord.protocol.services.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -8,10 +8,10 @@ import akka.stream.BoundedSourceQueue;
 import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Source;
-import akkord.protocol.door.http.HttpError;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Producer;
+import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One ProduceStream, which writes what it is given in that order. Any thread. */
+/** One ProduceStream: an idempotent producer that writes requests in order. Any thread. */
 final class ProducerStream {
 
     private record Pending(
@@ -47,7 +47,7 @@ final class ProducerStream {
         if (requests.isEmpty()) return completedFuture(List.of());
         Pending sent = new Pending(requests.size(), new ArrayList<>(), new CompletableFuture<>());
         pending.add(sent);
-        // a stream that takes nothing is about to end, and will say why
+        // A stream that rejects the offer ends, which fails the pending sends with the cause.
         if (!queue.offer(requests).isEnqueued()) close();
         return sent.answer();
     }
@@ -56,17 +56,17 @@ final class ProducerStream {
         return end != null;
     }
 
-    /** Not one that has failed to outlast a leader: it may have begun when no producer id was to be had. */
+    /** False after a retriable error: the stream may have started without a producer id, and so may not survive a leader change. */
     synchronized boolean isReusable() {
         return end == null && pending.isEmpty() && !hasLostLeader;
     }
 
-    /** What is under way is still answered. */
+    /** Requests in flight still get their responses. */
     void close() {
         cut.shutdown();
     }
 
-    /** Nothing more is sent, and all who wait are told this. */
+    /** Aborts the stream and fails the pending sends. */
     void end(Throwable why) {
         List<Pending> left;
         synchronized (this) {
@@ -84,7 +84,7 @@ final class ProducerStream {
             first = pending.peek();
             if (first == null) return;
             hasLostLeader |=
-                    response.hasError() && HttpError.of(response.getError()).isRetriable();
+                    response.hasError() && CallFailure.of(response.getError()).isRetriable();
             first.responses().add(response);
             if (first.responses().size() < first.requests()) return;
             pending.remove();
@@ -92,8 +92,9 @@ final class ProducerStream {
         first.answer().complete(first.responses());
     }
 
-    private static HttpError ended() {
-        return new HttpError(
-                503, "the producer has ended before the records were acknowledged; they may have been written");
+    private static CallFailure ended() {
+        return new CallFailure(
+                Status.Code.UNAVAILABLE,
+                "the producer has ended before the records were acknowledged; they may have been written");
     }
 }

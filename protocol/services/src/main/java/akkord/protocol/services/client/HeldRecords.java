@@ -1,10 +1,9 @@
-package akkord.protocol.door.http;
+package akkord.protocol.services.client;
 
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
-import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.core.Pool;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.typesafe.config.Config;
@@ -12,14 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Bounds the memory of records that were read for clients and are not sent yet. What finds no room is dropped and read again later.
+ * Bounds the memory of records that were read for clients and are not sent yet. Records that do not fit are dropped and read again later.
  *
- * <p>Every reader has a least share, so that small records go on whoever stalls. Half of the room is for reading more than that, and
- * the rest for single records that are larger. Any thread.
+ * <p>Every reader has a minimum share, so small records keep flowing when other clients stall. Half of the limit is for reading
+ * beyond that share, and the rest is for single large records. Any thread.
  */
 public final class HeldRecords {
 
-    /** A record is there as its bytes, as JSON, and for a WebSocket as a string. */
+    /** A record is held as bytes, as JSON, and for a WebSocket as a string. */
     private static final int COPIES = 3;
 
     private static final int OBJECTS_BYTES = 256;
@@ -28,13 +27,13 @@ public final class HeldRecords {
     private final long leastBytes;
     private final MemoryAccount account;
 
-    /** Beyond the least shares. */
+    /** Bytes held beyond the minimum shares. */
     private long heldBytes;
 
     /**
-     * What there is room for of a fetch's answer, with each partition's next offset behind just that.
+     * The part of a fetch response that fits. Each partition's next offset follows the last record that was kept.
      *
-     * @param bytes to be given back when it is sent
+     * @param bytes to release with {@link Share#giveBack} once the records are sent
      */
     public record Taken(List<PartitionRecords> partitions, long bytes, boolean isAll) {}
 
@@ -44,21 +43,19 @@ public final class HeldRecords {
         this.leastBytes = leastBytes;
     }
 
-    public static HeldRecords from(HttpContext context) {
-        Config http = context.config();
-        return new HeldRecords(
-                http.getBytes("answers-size-max"), http.getBytes("answer-size-least"), NodeMemory.of(context.system()));
+    static HeldRecords from(Config http, MemoryBudget memory) {
+        return new HeldRecords(http.getBytes("answers-size-max"), http.getBytes("answer-size-least"), memory);
     }
 
     public Share share() {
         return new Share();
     }
 
-    private static long weight(FetchedRecord record) {
+    static long weight(FetchedRecord record) {
         return COPIES * (long) record.getSerializedSize() + OBJECTS_BYTES * (1L + record.getHeadersCount());
     }
 
-    /** Keys and values are views of all that was read from the log with them. */
+    /** Keys and values are views that would keep the whole buffer of the fetch alive. */
     private static PartitionRecords copy(PartitionRecords records) {
         try {
             return PartitionRecords.parseFrom(records.toByteArray());
@@ -67,17 +64,17 @@ public final class HeldRecords {
         }
     }
 
-    /** What one stream or one consumer holds. */
+    /** The memory of one stream or consumer. */
     public final class Share {
         private long bytes;
         private long reservedBytes;
 
-        /** Of the record that has found no room. */
+        /** The weight of the record that did not fit last time. */
         private long wantedBytes;
 
         private boolean isClosed;
 
-        /** False while reading would be in vain. Room for a large record is kept until the next {@link #take}. */
+        /** False while the next record would not fit. Room for a large record is kept until the next {@link #take}. */
         public boolean mayRead() {
             synchronized (HeldRecords.this) {
                 if (wantedBytes == 0) return true;
@@ -128,7 +125,7 @@ public final class HeldRecords {
             }
         }
 
-        /** Gives back all, also what is taken later. */
+        /** Releases everything. Later calls count nothing. */
         public void close() {
             synchronized (HeldRecords.this) {
                 add(-bytes);
@@ -161,7 +158,7 @@ public final class HeldRecords {
         }
     }
 
-    /** The first {@code count} records of it, and the next offset behind these. */
+    /** The first {@code count} records, with the offset of the next one. */
     public static PartitionRecords before(PartitionRecords answer, int count) {
         if (count == answer.getRecordsCount()) return answer;
         return answer.toBuilder()

@@ -1,4 +1,4 @@
-package akkord.protocol.door.grpc;
+package akkord.protocol.services.node;
 
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.balance.BalanceAccess;
@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/** What the door sees of the node behind it. Each subject is given its own part only. */
+/** The parts of the node from which the services are built. Each service gets only the parts that it needs. */
 public record DoorContext(
         int nodeId,
         LocalPartitions partitions,
@@ -42,7 +42,7 @@ public record DoorContext(
         DoorSecurity security,
         Supplier<Set<Integer>> journalVoters) {
 
-    /** Of a node without a balancer, TLS, credentials, ACLs and quotas. */
+    /** For a node without a balancer, TLS, credentials, ACLs and quotas. */
     public DoorContext(
             int nodeId,
             LocalPartitions partitions,
@@ -76,7 +76,7 @@ public record DoorContext(
         return new LocalLeaders(nodeId, partitions, metadata);
     }
 
-    TopicContext forTopics(DoorSettings door) {
+    public TopicContext forTopics(ServiceSettings services) {
         return new TopicContext(
                 nodeId,
                 partitions,
@@ -84,8 +84,8 @@ public record DoorContext(
                 controller,
                 leaders(),
                 settings,
-                door.topicServesWithin(),
-                door.topicServesCheckInterval());
+                services.topicServesWithin(),
+                services.topicServesCheckInterval());
     }
 
     ClusterContext forCluster() {

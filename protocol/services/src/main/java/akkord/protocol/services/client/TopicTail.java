@@ -1,4 +1,4 @@
-package akkord.protocol.door.http.follow;
+package akkord.protocol.services.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -8,11 +8,6 @@ import akka.japi.pf.PFBuilder;
 import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.door.http.HeldRecords;
-import akkord.protocol.door.http.HttpError;
-import akkord.protocol.door.http.Pieces;
-import akkord.protocol.door.http.format.RecordFormat;
-import akkord.protocol.door.http.topic.TopicCalls;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
@@ -20,6 +15,7 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.TopicDescription;
+import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,26 +30,25 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Reads a topic for one client without an end, by one FetchStream after the other: the next begins when a partition was refused, the
- * topic has other leaders or more partitions, or the client has caught up with what was read ahead. The position moves only as an
- * event is handed on, so whatever a fetch has read beyond is read again by the next, and nothing else is.
+ * Follows a topic for one client with a sequence of FetchStreams. A new fetch starts when a partition was refused, when the topic has
+ * other leaders or more partitions, or when the client has taken the records that were read ahead. The position moves only when an
+ * event is emitted, so the next fetch reads exactly the records that the client has not got.
  *
- * <p>A fetch never waits for the client, since its stages would hold answers that nobody counts: it is ended instead.
+ * <p>A fetch is cancelled instead of waiting for a slow client, because its stages would hold responses outside the memory budget.
  */
 final class TopicTail {
 
     /** Runs when the client has room for an event. */
-    private interface Step extends Supplier<List<StreamEvent>> {}
+    private interface Step extends Supplier<List<TailEvent>> {}
 
     private final TopicCalls topics;
     private final FollowSettings settings;
     private final HeldRecords.Share share;
     private final String name;
     private final Set<Integer> chosen;
-    private final RecordFormat format;
     private final StreamPosition position;
 
-    /** Who was read last comes last in the next fetch, so that a busy partition does not keep the others waiting. */
+    /** The partition that was read last comes last in the next fetch, so that a busy partition does not starve the others. */
     private final Map<TopicPartition, Long> readAt = new HashMap<>();
 
     private long reads;
@@ -61,48 +56,46 @@ final class TopicTail {
     private volatile boolean isIncomplete;
     private volatile boolean isOutOfRange;
 
-    /** @param chosen partitions; none: all, also those that are added */
+    /** @param chosen the partitions to read; if empty, all, including those that are added later */
     TopicTail(
             TopicCalls topics,
             FollowSettings settings,
             HeldRecords.Share share,
             String name,
             Set<Integer> chosen,
-            RecordFormat format,
             StreamPosition position) {
         this.topics = topics;
         this.settings = settings;
         this.share = share;
         this.name = name;
         this.chosen = chosen;
-        this.format = format;
         this.position = position;
     }
 
     /** The events from the topic's present end on. */
-    CompletionStage<Source<StreamEvent, NotUsed>> fromEnd(TopicDescription topic) {
+    CompletionStage<Source<TailEvent, NotUsed>> fromEnd(TopicDescription topic) {
         return topics.allBounds(partitions(topic)).thenApply(all -> {
             all.forEach((partition, bounds) -> position.move(partition.partition(), bounds.end()));
             return events(List.of());
         });
     }
 
-    /** The events from the position on. Fails if they cannot be read for good, but not for want of a leader: browsers would give up. */
-    CompletionStage<Source<StreamEvent, NotUsed>> fromPosition(TopicDescription topic) {
+    /** The events from the position on. Fails on a permanent error, but not for a missing leader, since browsers do not retry. */
+    CompletionStage<Source<TailEvent, NotUsed>> fromPosition(TopicDescription topic) {
         return skipDeleted(topic).thenApply(this::events);
     }
 
-    private Source<StreamEvent, NotUsed> events(List<StreamEvent> gaps) {
+    private Source<TailEvent, NotUsed> events(List<TailEvent> gaps) {
         Source<Queue<Step>, NotUsed> fetches = Source.repeat(name)
                 .flatMapConcat(again -> Source.completionStage(handedOn).flatMapConcat(all -> next()));
         return Source.single(steps(gaps))
-                .concat(Source.single(steps(List.of(StreamEvent.start(position)))))
+                .concat(Source.single(steps(List.of(new TailEvent.Started(position.toString())))))
                 .concatLazy(fetches)
                 .recover(new PFBuilder<Throwable, Queue<Step>>()
                         .matchAny(TopicTail::failing)
                         .build())
                 .buffer(Integer.MAX_VALUE, OverflowStrategy.backpressure())
-                .via(Pieces.<Step>oneByOne())
+                .via(QueuedElements.<Step>oneByOne())
                 .mapConcat(Step::get)
                 .watchTermination((ignored, ended) -> {
                     ended.whenComplete((done, failure) -> share.close());
@@ -122,10 +115,10 @@ final class TopicTail {
 
     private Source<Queue<Step>, NotUsed> resume(TopicDescription topic) {
         position.checkIsIn(topic);
-        CompletionStage<List<StreamEvent>> gaps = isOutOfRange ? skipDeleted(topic) : completedFuture(List.of());
+        CompletionStage<List<TailEvent>> gaps = isOutOfRange ? skipDeleted(topic) : completedFuture(List.of());
         isOutOfRange = false;
         return Source.completionStage(gaps)
-                .flatMapConcat(told -> Source.single(steps(told)).concatLazy(fetch(topic)));
+                .flatMapConcat(skipped -> Source.single(steps(skipped)).concatLazy(fetch(topic)));
     }
 
     private Source<Queue<Step>, ?> fetch(TopicDescription topic) {
@@ -147,7 +140,7 @@ final class TopicTail {
                 .map(this::steps);
     }
 
-    /** Gives nothing. Until it ends, the partitions that can be read are read on. */
+    /** Emits nothing, and completes when the fetch must be replaced. Until then the readable partitions are still read. */
     private Source<FetchResponse, ?> untilOutdated(TopicDescription topic) {
         List<Integer> leaders = leaders(topic);
         return Source.tick(settings.checkInterval(), settings.checkInterval(), name)
@@ -156,7 +149,7 @@ final class TopicTail {
                 .mapConcat(same -> List.<FetchResponse>of());
     }
 
-    private Queue<Step> steps(List<StreamEvent> events) {
+    private Queue<Step> steps(List<TailEvent> events) {
         Queue<Step> steps = new ArrayDeque<>();
         steps.add(() -> events);
         return ended(steps, 0);
@@ -169,17 +162,17 @@ final class TopicTail {
             long nextOffset = answer.getNextOffset();
             if (answer.getRecordsCount() > 0) readAt.put(partition, ++reads);
             for (FetchedRecord record : answer.getRecordsList()) steps.add(() -> List.of(event(partition, record)));
-            if (answer.hasError()) refused(HttpError.of(answer.getError()));
+            if (answer.hasError()) refused(CallFailure.of(answer.getError()));
             else steps.add(() -> passTo(partition, nextOffset));
         }
         return ended(steps, taken.bytes());
     }
 
-    /** Behind what was read before. */
+    /** Fails the stream after the events that were read before the failure. */
     private static Queue<Step> failing(Throwable failure) {
         Queue<Step> steps = new ArrayDeque<>();
         steps.add(() -> {
-            throw HttpError.of(failure);
+            throw CallFailure.of(failure);
         });
         return steps;
     }
@@ -195,45 +188,47 @@ final class TopicTail {
         return steps;
     }
 
-    private StreamEvent event(TopicPartition partition, FetchedRecord record) {
+    private TailEvent event(TopicPartition partition, FetchedRecord record) {
         position.move(partition.partition(), record.getOffset() + 1);
-        return StreamEvent.record(position, format, partition, record);
+        return new TailEvent.Fetched(position.toString(), partition, record);
     }
 
-    /** Over what is not for the client: markers, aborted records, and the holes of compaction. */
-    private List<StreamEvent> passTo(TopicPartition partition, long offset) {
+    /** Moves the position past markers, aborted records and the gaps of compaction. */
+    private List<TailEvent> passTo(TopicPartition partition, long offset) {
         position.move(partition.partition(), offset);
         return List.of();
     }
 
     private FetchResponse failed(Throwable failure) {
-        refused(HttpError.of(failure));
+        refused(CallFailure.of(failure));
         return FetchResponse.getDefaultInstance();
     }
 
-    private void refused(HttpError why) {
-        if (!TopicCalls.isRecoverable(why)) throw why;
+    private void refused(CallFailure why) {
+        if (!why.isRecoverable()) throw why;
         isIncomplete = true;
-        if (why.status() == 416) isOutOfRange = true;
+        if (why.code() == Status.Code.OUT_OF_RANGE) isOutOfRange = true;
     }
 
-    private CompletionStage<List<StreamEvent>> skipDeleted(TopicDescription topic) {
+    private CompletionStage<List<TailEvent>> skipDeleted(TopicDescription topic) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (TopicPartition partition : partitions(topic))
             offsets.put(partition, position.offset(partition.partition()).orElse(0L));
         return topics.outOfRange(offsets).thenApply(outside -> {
-            List<StreamEvent> gaps = new ArrayList<>();
+            List<TailEvent> gaps = new ArrayList<>();
             outside.forEach((partition, bounds) -> position.offset(partition.partition())
                     .ifPresent(offset -> gaps.add(skip(partition, offset, bounds))));
             return gaps;
         });
     }
 
-    private StreamEvent skip(TopicPartition partition, long offset, TopicCalls.Bounds bounds) {
+    private TailEvent skip(TopicPartition partition, long offset, TopicCalls.Bounds bounds) {
         if (offset > bounds.start())
-            throw new HttpError(416, partition + " ends at offset " + bounds.highWatermark() + ", before " + offset);
+            throw new CallFailure(
+                    Status.Code.OUT_OF_RANGE,
+                    partition + " ends at offset " + bounds.highWatermark() + ", before " + offset);
         position.move(partition.partition(), bounds.start());
-        return StreamEvent.gap(position, partition.partition(), offset, bounds.start());
+        return new TailEvent.Gap(position.toString(), partition.partition(), offset, bounds.start());
     }
 
     private List<TopicPartition> partitions(TopicDescription topic) {
@@ -242,8 +237,8 @@ final class TopicTail {
                 .mapToObj(number -> new TopicPartition(name, number))
                 .toList();
         if (partitions.size() > settings.partitionsMax())
-            throw new HttpError(
-                    422,
+            throw new CallFailure(
+                    Status.Code.INVALID_ARGUMENT,
                     "a stream follows at most " + settings.partitionsMax()
                             + " partitions; choose some, as in ?partitions=0,1,2");
         return partitions;

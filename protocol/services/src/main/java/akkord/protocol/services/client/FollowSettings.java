@@ -1,9 +1,9 @@
-package akkord.protocol.door.http.follow;
+package akkord.protocol.services.client;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
 
-/** The block {@code akkord.http.follow}, where each is explained. */
+/** The block {@code akkord.http.follow}; reference.conf explains each setting. */
 record FollowSettings(
         int partitionsMax, int fetchBytes, long readAheadBytes, Duration checkInterval, Duration retryAfter) {
 

@@ -1,9 +1,8 @@
-package akkord.protocol.door.http.topic;
+package akkord.protocol.services.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.door.http.HttpError;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTopicResponse;
 import akkord.protocol.grpc.v1.Earliest;
@@ -22,13 +21,14 @@ import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.services.access.CallerServices;
+import io.grpc.Status;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** What routes ask about topics and their logs, in the name of their caller. No method throws: its stage fails. */
+/** Looks up topics, offsets and records with a client's rights. A method that returns a stage fails the stage instead of throwing. */
 public record TopicCalls(CallerServices services) {
 
     public static final Start EARLIEST =
@@ -55,15 +55,11 @@ public record TopicCalls(CallerServices services) {
         return new TopicPartition(records.getTopic(), records.getPartition());
     }
 
-    /** Whether a reader gets past this by waiting, or by looking at the topic and its bounds again. */
-    public static boolean isRecoverable(HttpError error) {
-        return error.isRetriable() || error.status() == 404 || error.status() == 416;
-    }
-
     public static PartitionDescription partitionOf(TopicDescription topic, int number) {
         if (number < topic.getPartitionsCount()) return topic.getPartitions(number);
-        throw new HttpError(
-                40402,
+        throw new CallFailure(
+                Status.Code.NOT_FOUND,
+                CallFailure.UNKNOWN_PARTITION,
                 "topic \"%s\" has the partitions 0 to %d, not %d"
                         .formatted(topic.getName(), topic.getPartitionsCount() - 1, number));
     }
@@ -97,7 +93,7 @@ public record TopicCalls(CallerServices services) {
                 .thenApply(answers -> {
                     if (answers.isEmpty()) return List.of();
                     if (answers.get(0).hasError())
-                        throw HttpError.of(answers.get(0).getError());
+                        throw CallFailure.of(answers.get(0).getError());
                     return answers.get(0).getRecordsList();
                 });
     }
@@ -115,7 +111,7 @@ public record TopicCalls(CallerServices services) {
             found = found.thenCompose(before -> fetch(request)).thenApply(answers -> {
                 if (answers.isEmpty()) throw withoutLeader(time.getKey());
                 PartitionRecords answer = answers.get(0);
-                if (answer.hasError()) throw HttpError.of(answer.getError());
+                if (answer.hasError()) throw CallFailure.of(answer.getError());
                 offsets.put(
                         time.getKey(),
                         answer.getRecordsCount() > 0 ? answer.getRecords(0).getOffset() : answer.getNextOffset());
@@ -125,20 +121,20 @@ public record TopicCalls(CallerServices services) {
         return found;
     }
 
-    private static HttpError withoutLeader(TopicPartition partition) {
-        return new HttpError(503, partition + " has no leader that answers now; try again");
+    private static CallFailure withoutLeader(TopicPartition partition) {
+        return new CallFailure(Status.Code.UNAVAILABLE, partition + " has no leader that answers now; try again");
     }
 
-    /** Of those whose leaders answer now. */
+    /** Leaves out the partitions whose leaders do not answer now. */
     public CompletionStage<Map<TopicPartition, Bounds>> bounds(Collection<TopicPartition> partitions) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
         for (TopicPartition partition : partitions) request.addPartitions(from(partition, LATEST));
         return fetch(request).handle((answers, failure) -> {
             Map<TopicPartition, Bounds> bounds = new HashMap<>();
-            if (failure != null) checkRecoverable(HttpError.of(failure));
+            if (failure != null) checkRecoverable(CallFailure.of(failure));
             else
                 for (PartitionRecords answer : answers) {
-                    if (answer.hasError()) checkRecoverable(HttpError.of(answer.getError()));
+                    if (answer.hasError()) checkRecoverable(CallFailure.of(answer.getError()));
                     else
                         bounds.put(
                                 partition(answer),
@@ -159,8 +155,8 @@ public record TopicCalls(CallerServices services) {
     }
 
     /**
-     * The bounds of the logs that surely do not have these positions. A fetch that fails gives one reason for all of its
-     * partitions, and a new leader's high watermark may lag, so each suspect is asked for by itself.
+     * The bounds of the partitions whose positions are out of range. A failed fetch gives one reason for all its partitions, and
+     * a new leader's high watermark may lag, so each candidate is confirmed by a fetch of its own.
      */
     public CompletionStage<Map<TopicPartition, Bounds>> outOfRange(Map<TopicPartition, Long> positions) {
         return bounds(positions.keySet()).thenCompose(all -> {
@@ -172,7 +168,7 @@ public record TopicCalls(CallerServices services) {
                 if (bounds == null || (offset >= bounds.start() && offset <= bounds.highWatermark())) continue;
                 asked = asked.thenCompose(before -> fetchAt(position.getKey(), offset))
                         .handle((records, failure) -> {
-                            if (failure != null && HttpError.of(failure).status() == 416)
+                            if (failure != null && CallFailure.of(failure).code() == Status.Code.OUT_OF_RANGE)
                                 outside.put(position.getKey(), bounds);
                             return outside;
                         });
@@ -181,7 +177,7 @@ public record TopicCalls(CallerServices services) {
         });
     }
 
-    private static void checkRecoverable(HttpError error) {
-        if (!isRecoverable(error)) throw error;
+    private static void checkRecoverable(CallFailure error) {
+        if (!error.isRecoverable()) throw error;
     }
 }

@@ -1,9 +1,13 @@
-package akkord.protocol.door.http.format;
+package akkord.protocol.services.client;
 
 import akkord.protocol.grpc.v1.NewRecord;
 import java.util.OptionalInt;
 
-/** @param partition empty: by the record's key */
+/**
+ * A record to publish.
+ *
+ * @param partition if empty, the record's key decides
+ */
 public record PostedRecord(OptionalInt partition, NewRecord record) {
 
     public static PostedRecord anywhere(NewRecord record) {

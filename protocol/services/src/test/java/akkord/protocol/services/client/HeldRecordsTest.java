@@ -1,4 +1,4 @@
-package akkord.protocol.door.http;
+package akkord.protocol.services.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,5 @@
-package akkord.protocol.door.http.produce;
+package akkord.protocol.services.client;
 
-import akkord.protocol.door.http.HttpError;
-import akkord.protocol.door.http.format.PostedRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.RecordPosition;
@@ -11,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** The records of one body as requests of the gRPC service, each of which names one partition or none. */
+/** Splits the records of one publish into produce requests, each of which names one partition or none. */
 final class Posting {
 
     private final List<ProduceRequest> requests;
     private final int[] requestOf;
 
-    /** Records that name no partition may go to any, so they overtake none that name one, and are overtaken by none. */
+    /** A record without a partition may go to any, so it keeps its order relative to all records that name one. */
     Posting(String topic, List<PostedRecord> records) {
         List<ProduceRequest.Builder> all = new ArrayList<>();
         Map<OptionalInt, Integer> open = new HashMap<>();
@@ -42,11 +40,11 @@ final class Posting {
 
     /**
      * @param responses one for each request
-     * @throws HttpError when no record was acknowledged
+     * @throws CallFailure when no record was acknowledged
      */
     Receipt receipt(List<ProduceResponse> responses) {
         if (!responses.isEmpty() && responses.stream().allMatch(response -> response.getPositionsCount() == 0))
-            throw HttpError.of(responses.get(0).getError());
+            throw CallFailure.of(responses.get(0).getError());
         List<Receipt.Entry> entries = new ArrayList<>(requestOf.length);
         int[] next = new int[responses.size()];
         for (int request : requestOf) entries.add(entry(responses.get(request), next[request]++));
@@ -56,10 +54,10 @@ final class Posting {
     private static Receipt.Entry entry(ProduceResponse response, int place) {
         if (response.getPositionsCount() > 0) {
             RecordPosition position = response.getPositions(place);
-            // a record that was written, though its new leader cannot say where, has a time
+            // A written record has a timestamp, even if the new leader does not know its offset.
             if (!response.hasError() || position.getOffset() >= 0 || position.getTimestampMs() != 0)
                 return new Receipt.Written(position.getPartition(), position.getOffset());
         }
-        return new Receipt.Failed(HttpError.of(response.getError()));
+        return new Receipt.Failed(CallFailure.of(response.getError()));
     }
 }

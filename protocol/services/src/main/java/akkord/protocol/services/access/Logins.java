@@ -1,0 +1,107 @@
+package akkord.protocol.services.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.security.User;
+import akkord.protocol.security.authentication.AuthenticationException;
+import akkord.protocol.security.authentication.Identity;
+import akkord.protocol.security.listener.ListenerSecurity;
+import akkord.protocol.services.common.GrpcStatuses;
+import com.google.common.hash.Hashing;
+import io.grpc.Status;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates the clients of one listener. As at a Kafka listener, SASL_PLAINTEXT and SASL_SSL require a password or a token, SSL
+ * takes the user from the certificate, and at PLAINTEXT every client is anonymous. The last two ignore passwords and tokens. Any thread.
+ */
+public final class Logins {
+
+    private final ListenerSecurity listener;
+    private final MetadataCache metadata;
+    private final Executor executor;
+
+    /** @param executor completes a refused login after its delay */
+    public Logins(ListenerSecurity listener, MetadataCache metadata, Executor executor) {
+        this.listener = listener;
+        this.metadata = metadata;
+        this.executor = executor;
+    }
+
+    /**
+     * A wrong password or token is refused after {@code connection.failed.authentication.delay.ms}.
+     *
+     * @return fails with an {@link AuthenticationException}, or with a {@code RejectedExecutionException} if too many checks wait
+     */
+    public CompletionStage<Login> check(LoginRequest request) {
+        if (!listener.protocol().hasSasl())
+            return CompletableFuture.completedFuture(request).thenApply(this::byCertificate);
+        if (request.credentials() instanceof Credentials.Password password)
+            return delayIfRefused(byPassword(request, password));
+        if (request.credentials() instanceof Credentials.Token token) return delayIfRefused(byToken(request, token));
+        return CompletableFuture.failedFuture(
+                new AuthenticationException("this port needs credentials: a user name and password, or a token"));
+    }
+
+    /** Converts a failure of {@link #check} to UNAUTHENTICATED, or to UNAVAILABLE if the client may try again. */
+    public static RuntimeException refusal(Throwable failure) {
+        Throwable cause = GrpcStatuses.cause(failure);
+        if (cause instanceof RejectedExecutionException)
+            return Status.UNAVAILABLE.withDescription(cause.getMessage()).asRuntimeException();
+        if (cause instanceof AuthenticationException)
+            return Status.UNAUTHENTICATED.withDescription(cause.getMessage()).asRuntimeException();
+        return new CompletionException(cause);
+    }
+
+    private Login byCertificate(LoginRequest request) {
+        Identity identity =
+                request.tls().map(listener.authenticator()::certificate).orElse(Identity.ANONYMOUS);
+        return Login.permanent(identity.caller(request.address()), request.clientId());
+    }
+
+    private CompletionStage<Login> byPassword(LoginRequest request, Credentials.Password sent) {
+        String name = sent.user();
+        // Read before the check, so that a change of the password during the check ends the login.
+        User checked = user(name);
+        return listener.authenticator()
+                .password(name, sent.password())
+                .thenApply(identity ->
+                        login(request, identity, () -> Objects.equals(checked, user(name)), sent.password()));
+    }
+
+    private @Nullable User user(String name) {
+        return metadata.image().security().users().get(name);
+    }
+
+    private CompletionStage<Login> byToken(LoginRequest request, Credentials.Token sent) {
+        return listener.authenticator().bearer(sent.token()).thenApply(identity -> {
+            if (identity.hasExpired()) throw new AuthenticationException("the token has expired");
+            return login(request, identity, () -> !identity.hasExpired(), sent.token());
+        });
+    }
+
+    private CompletionStage<Login> delayIfRefused(CompletionStage<Login> check) {
+        return check.exceptionallyCompose(refused -> {
+            long millis = listener.settings().number("connection.failed.authentication.delay.ms");
+            return check.whenCompleteAsync(
+                    (none, same) -> {}, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, executor));
+        });
+    }
+
+    private static Login login(LoginRequest request, Identity identity, BooleanSupplier holds, String secret) {
+        return new Login(
+                identity.caller(request.address()),
+                request.clientId(),
+                holds,
+                Hashing.sha256().hashString(secret, UTF_8));
+    }
+}

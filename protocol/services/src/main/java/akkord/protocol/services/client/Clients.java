@@ -1,0 +1,50 @@
+package akkord.protocol.services.client;
+
+import akka.actor.typed.ActorSystem;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.services.access.CallerServices;
+import com.google.common.base.Suppliers;
+import com.typesafe.config.Config;
+import java.util.function.Supplier;
+
+/**
+ * Makes each {@link Client}, and holds the pools and limits that all clients of a node share. They are created at first use, so a
+ * node's start does not wait for them. Their settings are in {@code akkord.http}, where they were first released. Any thread.
+ */
+public final class Clients {
+
+    private final MemoryBudget memory;
+    private final Supplier<Producers> producers;
+    private final Supplier<HeldRecords> heldRecords;
+    private final Supplier<FollowSettings> followSettings;
+
+    public Clients(ActorSystem<?> system) {
+        Config http = system.settings().config().getConfig("akkord.http");
+        memory = NodeMemory.of(system);
+        producers = Suppliers.memoize(() -> new Producers(system, http));
+        heldRecords = Suppliers.memoize(() -> HeldRecords.from(http, NodeMemory.of(system)));
+        followSettings = Suppliers.memoize(() -> FollowSettings.from(http.getConfig("follow")));
+    }
+
+    public Client of(CallerServices services) {
+        return new Client(services, this);
+    }
+
+    /** For a door that fetches by itself and holds the records until its client takes them. */
+    public HeldRecords heldRecords() {
+        return heldRecords.get();
+    }
+
+    MemoryBudget memory() {
+        return memory;
+    }
+
+    Producers producers() {
+        return producers.get();
+    }
+
+    FollowSettings followSettings() {
+        return followSettings.get();
+    }
+}

@@ -1,0 +1,32 @@
+package akkord.protocol.services.client;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.share.AckType;
+import java.time.Duration;
+import java.util.Optional;
+
+/** An event of a queue's consumer. */
+public sealed interface QueueEvent {
+
+    /**
+     * A record that is locked for this consumer.
+     *
+     * @param count how often the record has been delivered, including this time
+     * @param lockTimeout after this time the record is delivered again, unless it is acknowledged or its lock is renewed
+     */
+    record Delivery(TopicPartition partition, FetchedRecord record, int count, Duration lockTimeout)
+            implements QueueEvent {
+
+        public Acknowledgement acknowledgement(AckType type) {
+            return new Acknowledgement(partition, record.getOffset(), record.getOffset(), type);
+        }
+    }
+
+    /**
+     * The response to one list of acknowledgements. Confirmations come in the order of the lists.
+     *
+     * @param refusal empty if all were persisted
+     */
+    record Confirmation(Optional<String> refusal) implements QueueEvent {}
+}

@@ -1,0 +1,32 @@
+package akkord.protocol.services.node;
+
+import akkord.protocol.metrics.Reporter;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** A protocol's front end that is ready to open its ports. */
+@FunctionalInterface
+public interface Door {
+
+    /** Called once the node's partitions are open. Fails, and with it the node's start, if a port cannot be bound. */
+    CompletionStage<? extends Open> open();
+
+    /** A door that accepts connections. */
+    interface Open {
+
+        /** The first step of the node's stop: accepts no more connections. */
+        CompletionStage<?> unbind();
+
+        /** The second step: answers the requests in flight and closes all connections. The partitions close afterwards. */
+        CompletionStage<?> drain();
+
+        /** Called once; the node adds these to its metrics. */
+        default List<Reporter> metrics() {
+            return List.of();
+        }
+
+        /** A node has left this address, so its connections are dead. Only a door that other nodes use has to close them. */
+        default void disconnect(InetAddress abandoned) {}
+    }
+}

@@ -1,0 +1,342 @@
+package akkord.protocol.services.node;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.config.GroupConfigs;
+import akkord.protocol.controller.ProducerIds;
+import akkord.protocol.grpc.health.v1.Health;
+import akkord.protocol.grpc.v1.Backups;
+import akkord.protocol.grpc.v1.Balance;
+import akkord.protocol.grpc.v1.Cluster;
+import akkord.protocol.grpc.v1.ClusterClient;
+import akkord.protocol.grpc.v1.Consumer;
+import akkord.protocol.grpc.v1.Features;
+import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.Groups;
+import akkord.protocol.grpc.v1.Monitor;
+import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.Peers;
+import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.QueryClient;
+import akkord.protocol.grpc.v1.Security;
+import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.grpc.v1.TopicsClient;
+import akkord.protocol.grpc.v1.Transactions;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.security.admin.SecurityAdmin;
+import akkord.protocol.security.authentication.AuthenticationException;
+import akkord.protocol.services.access.DoorSecurity;
+import akkord.protocol.services.access.GuardContext;
+import akkord.protocol.services.access.GuardedServices;
+import akkord.protocol.services.access.GuardedServices.Service;
+import akkord.protocol.services.access.Login;
+import akkord.protocol.services.access.LoginRequest;
+import akkord.protocol.services.access.Logins;
+import akkord.protocol.services.access.PeerClients;
+import akkord.protocol.services.backup.BackupContext;
+import akkord.protocol.services.backup.BackupsService;
+import akkord.protocol.services.balance.BalanceService;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.Client;
+import akkord.protocol.services.client.Clients;
+import akkord.protocol.services.cluster.ClusterService;
+import akkord.protocol.services.cluster.FolderCalls;
+import akkord.protocol.services.cluster.NodeConfigCalls;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.consume.ConsumeCall;
+import akkord.protocol.services.consume.ConsumeContext;
+import akkord.protocol.services.consume.ConsumeSettings;
+import akkord.protocol.services.consume.GroupStarts;
+import akkord.protocol.services.deadletter.DeadLetterContext;
+import akkord.protocol.services.deadletter.DeadLetterCopy;
+import akkord.protocol.services.deadletter.DeadLetterSettings;
+import akkord.protocol.services.feature.FeaturesService;
+import akkord.protocol.services.fetch.RemoteFetch;
+import akkord.protocol.services.group.GroupsService;
+import akkord.protocol.services.monitor.MonitorContext;
+import akkord.protocol.services.monitor.MonitorService;
+import akkord.protocol.services.monitor.MonitorSettings;
+import akkord.protocol.services.produce.PeersService;
+import akkord.protocol.services.produce.ProduceCall;
+import akkord.protocol.services.produce.ProduceContext;
+import akkord.protocol.services.produce.ProducerService;
+import akkord.protocol.services.query.QueryContext;
+import akkord.protocol.services.query.QueryService;
+import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.rights.MethodRights;
+import akkord.protocol.services.security.SecurityService;
+import akkord.protocol.services.topic.TopicContext;
+import akkord.protocol.services.topic.TopicCreation;
+import akkord.protocol.services.topic.TopicsService;
+import akkord.protocol.services.transaction.OpenTransactions;
+import akkord.protocol.services.transaction.TransactionsContext;
+import akkord.protocol.services.transaction.TransactionsService;
+import akkord.protocol.services.transaction.TransactionsSettings;
+import akkord.protocol.share.DeadLetters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The services of one node, which all its doors but Kafka's share. A door reaches them only through a {@link Client}. Any thread. */
+public final class NodeServices {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
+
+    /** The flow-control window for each partition that another node searches. It is small because there may be many. */
+    private static final int QUERY_WINDOW_BYTES = 64 << 10;
+
+    private final ActorSystem<?> system;
+    private final DoorSecurity security;
+    private final Logins logins;
+    private final GuardedServices guarded;
+    private final Clients clients;
+    private final HealthService health;
+    private final MonitorService monitor;
+    private final DeadLetters deadLetters;
+
+    /** Each method of a service needs a row in {@link MethodRights}. */
+    public NodeServices(ActorSystem<?> system, DoorContext context) {
+        this.system = system;
+        security = context.security();
+        ServiceSettings settings = ServiceSettings.from(system.settings().config());
+        TopicContext topics = context.forTopics(settings);
+        TopicCreation creation = new TopicCreation(system, topics);
+        RemoteFetch fetch =
+                new RemoteFetch(context.peers(system), context.metadata(), context.leaders(), settings.fetch());
+        ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, fetch.forMembers()));
+        ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
+        GroupsService groups =
+                new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
+        monitor = monitor(system, context, groups);
+        List<Service<?>> all = new ArrayList<>(List.of(
+                new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
+                new Service<>(Fetch.name, Fetch.class, fetch),
+                new Service<>(Query.name, Query.class, queries(system, context)),
+                new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
+                new Service<>(Monitor.name, Monitor.class, monitor),
+                new Service<>(Groups.name, Groups.class, groups),
+                new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
+                new Service<>(Consumer.name, Consumer.class, consumer),
+                new Service<>(Security.name, Security.class, security(system, context, settings)),
+                new Service<>(
+                        Features.name, Features.class, new FeaturesService(context.metadata(), context.controller())),
+                new Service<>(Backups.name, Backups.class, backups(system, context)),
+                new Service<>(Balance.name, Balance.class, balance(context)),
+                new Service<>(Cluster.name, Cluster.class, cluster(system, context))));
+        health = new HealthService(all.stream().map(Service::name).collect(Collectors.toSet()));
+        all.add(new Service<>(Health.name, Health.class, health));
+        all.add(new Service<>(
+                Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system))));
+        deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
+        guarded = new GuardedServices(all, MethodRights.rows(), guards(system, context, settings));
+        logins = new Logins(security.listener(), context.metadata(), system.executionContext());
+        clients = new Clients(system);
+    }
+
+    /**
+     * Logs a client in, and logs a refusal with its reason.
+     *
+     * @return fails with UNAUTHENTICATED, or with UNAVAILABLE if the credentials cannot be checked now
+     */
+    public CompletionStage<Client> logIn(LoginRequest request) {
+        return logins.check(request).handle((login, failure) -> {
+            if (failure == null) return client(login);
+            if (GrpcStatuses.cause(failure) instanceof AuthenticationException refused)
+                LOG.info("refusing the login of {}: {}", request.address().getHostAddress(), refused.reason());
+            throw CallFailure.of(Logins.refusal(failure));
+        });
+    }
+
+    /** For a door that authenticates every request, and so orders the checks and limits the logging itself. */
+    public Logins logins() {
+        return logins;
+    }
+
+    public Client client(Login login) {
+        return clients.of(guarded.of(login));
+    }
+
+    public Clients clients() {
+        return clients;
+    }
+
+    public ActorSystem<?> system() {
+        return system;
+    }
+
+    /** TLS, the authorizer and the quotas, for a door's sockets. */
+    public DoorSecurity security() {
+        return security;
+    }
+
+    public HealthService health() {
+        return health;
+    }
+
+    /** Checks no rights. The node uses it to start the sampling of metrics. */
+    public MonitorService monitor() {
+        return monitor;
+    }
+
+    /** Writes dead letters with the same fetch and produce services that clients use. Works while the doors are closed. */
+    public DeadLetters deadLetters() {
+        return deadLetters;
+    }
+
+    private static GuardContext guards(ActorSystem<?> system, DoorContext context, ServiceSettings settings) {
+        return new GuardContext(
+                context.security().authorizer(),
+                context.security().quotas(),
+                context.metadata(),
+                system.executionContext(),
+                settings.recheckInterval(),
+                settings.quotaWaitMax());
+    }
+
+    private static Topics topics(
+            ActorSystem<?> system, DoorContext context, TopicContext topics, TopicCreation creation) {
+        PeerClients<TopicsClient> peers =
+                new PeerClients<>(context.peers(system), TopicsClient::create, channel -> channel);
+        return new TopicsService(topics, creation, peers::of);
+    }
+
+    private static Cluster cluster(ActorSystem<?> system, DoorContext context) {
+        PeerClients<ClusterClient> peers =
+                new PeerClients<>(context.peers(system), ClusterClient::create, channel -> channel);
+        return new ClusterService(
+                context.forCluster(),
+                new NodeConfigCalls(context.forCluster(), context.settings().file(), peers::of));
+    }
+
+    private static Backups backups(ActorSystem<?> system, DoorContext context) {
+        TopicConfigs configs = new TopicConfigs(context.settings());
+        return new BackupsService(
+                system,
+                new BackupContext(
+                        context.nodeId(),
+                        context.metadata(),
+                        context.controller(),
+                        context.partitions(),
+                        context.leaders(),
+                        context.groups(),
+                        context.shareOffsets(),
+                        context.transactions(),
+                        topic -> configs.of(topic).cleanupPolicy().compacts()));
+    }
+
+    private static Balance balance(DoorContext context) {
+        return new BalanceService(
+                context.metadata(),
+                context.controller(),
+                context.balance(),
+                context.settings().file());
+    }
+
+    private static DeadLetterContext letters(
+            ActorSystem<?> system, DoorContext context, Fetch fetch, ProduceCall produce, TopicCreation creation) {
+        TopicConfigs configs = new TopicConfigs(context.settings());
+        return new DeadLetterContext(
+                context.metadata(),
+                context::broker,
+                groups(context),
+                fetch,
+                produce::produce,
+                creation::orExisting,
+                topic -> configs.of(topic).maxMessageBytes(),
+                system.executionContext(),
+                DeadLetterSettings.from(system.settings().config().getConfig("akkord.grpc.dead-letters")));
+    }
+
+    private static Transactions transactions(ActorSystem<?> system, DoorContext context, GroupsService groups) {
+        TransactionsSettings settings =
+                TransactionsSettings.from(system.settings().config().getConfig("akkord.grpc.transactions"));
+        TransactionsContext inside = new TransactionsContext(
+                context.transactions(),
+                context.groups(),
+                context.metadata(),
+                position -> groups.toCommit(
+                        position.getTopic(), position.getPartition(), position.getOffset(), position.getMetadata()),
+                settings);
+        return new TransactionsService(
+                inside, new OpenTransactions(context.peers(system), context.leaders(), context.transactions()));
+    }
+
+    private static Security security(ActorSystem<?> system, DoorContext context, ServiceSettings settings) {
+        return new SecurityService(
+                new SecurityAdmin(
+                        context.controller(),
+                        context.metadata(),
+                        context.security().authorizer(),
+                        settings.topicServesWithin()),
+                context.metadata(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")));
+    }
+
+    private static GroupConfigs groups(DoorContext context) {
+        return GroupConfigs.over(
+                context::broker, group -> context.metadata().image().groupConfig(group));
+    }
+
+    private static ConsumeContext consumers(ActorSystem<?> system, DoorContext context, Fetch fetch) {
+        ConsumeSettings settings =
+                ConsumeSettings.from(system.settings().config().getConfig("akkord.grpc.consume"));
+        GroupConfigs configs = groups(context);
+        GroupStarts starts =
+                group -> GroupStarts.parse(configs.of(group).text(GroupStarts.SETTING), System.currentTimeMillis());
+        Predicate<String> uncommitted =
+                group -> configs.of(group).text("share.isolation.level").equals("read_uncommitted");
+        return new ConsumeContext(
+                context.groups(), context.shares(), starts, uncommitted, context.metadata(), fetch, settings);
+    }
+
+    private static MonitorService monitor(ActorSystem<?> system, DoorContext context, GroupsService groups) {
+        PeerClients<MonitorClient> peers = new PeerClients<>(
+                context.peers(system),
+                MonitorClient::create,
+                channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
+        TopicConfigs configs = new TopicConfigs(context.settings());
+        return new MonitorService(new MonitorContext(
+                context.nodeId(),
+                context.version(),
+                context.partitions(),
+                context.metadata(),
+                topic -> configs.of(topic).minInsyncReplicas(),
+                new FolderCalls(context.forCluster())::disks,
+                () -> context.groups().listHere(),
+                groups::describe,
+                peers::of,
+                system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
+                MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))));
+    }
+
+    private static Query queries(ActorSystem<?> system, DoorContext context) {
+        PeerClients<QueryClient> peers = new PeerClients<>(
+                context.peers(system), QueryClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE)
+                        .flowControlWindow(QUERY_WINDOW_BYTES));
+        return new QueryService(new QueryContext(
+                context.leaders(),
+                context.metadata(),
+                peers::of,
+                RemoteFetch::failure,
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),
+                QuerySettings.from(system.settings().config().getConfig("akkord.grpc"))));
+    }
+
+    private static ProduceContext writing(
+            ActorSystem<?> system, DoorContext context, ServiceSettings settings, TopicCreation creation) {
+        return new ProduceContext(
+                context.metadata(),
+                context.leaders(),
+                creation,
+                new TopicConfigs(context.settings()),
+                new ProducerIds(context.nodeId(), context.controller()),
+                context.peers(system),
+                settings.produce());
+    }
+}

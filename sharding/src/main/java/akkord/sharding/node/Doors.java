@@ -1,0 +1,71 @@
+package akkord.sharding.node;
+
+import akka.actor.typed.ActorSystem;
+import akkord.protocol.services.node.Door;
+import akkord.protocol.services.node.DoorContext;
+import akkord.protocol.services.node.DoorRow;
+import akkord.protocol.services.node.NodeServices;
+import akkord.sharding.node.NodeStop.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** The doors of one node. All are prepared in parallel while the node joins its cluster, and opened together when it can serve. */
+final class Doors {
+
+    private record Preparing(String name, CompletableFuture<Door> door) {}
+
+    private final ActorSystem<?> system;
+    private final CompletableFuture<NodeServices> services;
+    private final List<Preparing> doors;
+
+    /** The table of doors. A new door adds its row here. */
+    static List<DoorRow> table(NodeParts node) {
+        return List.of(
+                new DoorRow("the gRPC port", true, services -> HttpRoutes.prepare(services.get(), node)),
+                new DoorRow("the Kafka port", true, services -> KafkaPort.prepare(node)));
+    }
+
+    /** @param threads runs each task on a thread of its own, since a door's preparation may block */
+    Doors(ActorSystem<?> system, DoorContext context, List<DoorRow> rows, Executor threads) {
+        this.system = system;
+        CompletableFuture<NodeServices> built =
+                CompletableFuture.supplyAsync(() -> new NodeServices(system, context), threads);
+        services = built;
+        doors = rows.stream()
+                .filter(DoorRow::isOn)
+                .map(row -> new Preparing(
+                        row.name(),
+                        CompletableFuture.supplyAsync(() -> row.prepare().prepare(built::join), threads)))
+                .toList();
+    }
+
+    CompletableFuture<NodeServices> services() {
+        return services;
+    }
+
+    /** Opens no door unless all are prepared. Blocks until all are open. */
+    List<Door.Open> open(StartSteps steps) {
+        for (Preparing next : doors) steps.await("making " + next.name(), next.door());
+        List<CompletionStage<Door.Open>> opening =
+                doors.stream().map(this::open).toList();
+        // If one door fails, the others must still have added their tasks before the node is stopped.
+        CompletableFuture<?> settled = CompletableFuture.allOf(
+                opening.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture[]::new));
+        steps.await("opening the ports", settled.exceptionally(failure -> null));
+        List<Door.Open> open = new ArrayList<>();
+        for (int i = 0; i < doors.size(); i++)
+            open.add(steps.await("opening " + doors.get(i).name(), opening.get(i)));
+        return open;
+    }
+
+    private CompletionStage<Door.Open> open(Preparing prepared) {
+        return prepared.door().thenCompose(door -> door.open().<Door.Open>thenApply(open -> {
+            NodeStop.at(system, Step.CLOSE_DOORS, prepared.name(), open::unbind);
+            NodeStop.at(system, Step.DRAIN_DOORS, "requests at " + prepared.name(), open::drain);
+            return open;
+        }));
+    }
+}
