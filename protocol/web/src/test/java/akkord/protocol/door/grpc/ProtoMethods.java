@@ -25,7 +25,7 @@ final class ProtoMethods {
     /** By name, as gRPC has it. */
     static Map<String, MethodDescriptor> all() throws IOException, ReflectiveOperationException {
         Map<String, MethodDescriptor> methods = new TreeMap<>();
-        try (Stream<Path> files = Files.list(Path.of("src/main/proto/akkord/v1"))) {
+        try (Stream<Path> files = Files.list(Path.of("../api/src/main/proto/akkord/v1"))) {
             for (Path file : files.toList()) {
                 Matcher service = SERVICE.matcher(Files.readString(file));
                 while (service.find()) {
