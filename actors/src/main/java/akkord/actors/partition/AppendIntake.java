@@ -24,10 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes on the appends of producers: each is refused, or prepared first if it cannot be written as it came, or collected.
+ * Receives producers' appends. Each is refused, prepared first if it cannot be written as received, or queued for
+ * writing.
  *
- * <p>A marker, sent by the first that is collected to the replica itself, arrives behind all that were already in the
- * mailbox and has them written at once; so the more producers wait, the larger the writes.
+ * <p>The first queued append makes the replica send {@code WriteNow} to itself. That message arrives after all appends
+ * already in the mailbox and writes them together, so writes grow with the number of waiting producers.
  */
 final class AppendIntake {
 
@@ -53,12 +54,12 @@ final class AppendIntake {
         return new BatchAdmission(replica.partition, settings, decompressedBytesMax);
     }
 
-    /** Holds for what comes from now on; what was collected is to be written before. */
+    /** Applies to later appends. The caller writes the queued appends first. */
     void updateSettings(TopicSettings settings) {
         admission = admission(settings);
     }
 
-    /** Everything that was collected is in the log then, or refused. */
+    /** Writes or refuses every queued append. */
     void write() throws DamagedLogException {
         if (!unwritten.ready.isEmpty()) writer.write(unwritten.ready.take(), admission);
     }
@@ -72,7 +73,10 @@ final class AppendIntake {
         else goOn(pending, verdict);
     }
 
-    /** The word of a coordinator has come: what has waited for it is judged anew, and written at once. */
+    /**
+     * Handles a transaction coordinator's response: the appends that waited for it are checked again and written at
+     * once.
+     */
     void takeJoined(OwnMessage.Joined joined) throws DamagedLogException {
         List<PendingAppend> waited = transactions.joined(joined);
         EndTransaction lost = waited.isEmpty() ? null : transactions.lostEnd(joined);
@@ -82,7 +86,7 @@ final class AppendIntake {
         write();
     }
 
-    /** Behind everything that was collected. */
+    /** Writes the marker after all queued appends. */
     void endTransaction(EndTransaction end) throws DamagedLogException {
         write();
         transactions.end(end, writer);
@@ -92,7 +96,7 @@ final class AppendIntake {
         try {
             return admit(append, crowded, admission::check);
         } catch (Error fatal) {
-            // The actor ends by this, and knows of this append no more.
+            // The error stops the actor, and no queue holds this append.
             append.fail(fatal);
             append.release();
             throw fatal;
@@ -103,14 +107,14 @@ final class AppendIntake {
         if (verdict instanceof Admission.Refused refused) refuse(pending, refused);
         else if (verdict instanceof Admission.Admitted && unwritten.preparations.isEmpty()) collect(pending);
         else {
-            // it takes its place behind those that came before it
+            // Queued behind earlier appends, to keep their order.
             unwritten.preparations.add(
                     pending, verdict instanceof Admission.ToPrepare ? admission.preparation() : null);
             advancePreparations();
         }
     }
 
-    /** An append has been prepared, if that could be done. */
+    /** Handles the outcome of an append's preparation. */
     void takePrepared(PendingAppend append, Preparation.Outcome outcome) throws DamagedLogException {
         if (!unwritten.preparations.isBack(append)) return;
         if (outcome instanceof Preparation.Outcome.Prepared done) {
@@ -133,7 +137,7 @@ final class AppendIntake {
                 (append, outcome) -> self.tell(new OwnMessage.Prepared(append, outcome)));
     }
 
-    /** Where batches are decompressed and compressed; few partitions ever ask. */
+    /** The threads that decompress and compress batches. Looked up on demand, because few partitions need them. */
     private Executor preparationThreads() {
         return replica.actor
                 .getSystem()
@@ -141,7 +145,9 @@ final class AppendIntake {
                 .lookup(DispatcherSelector.fromConfig("akkord.preparation-dispatcher"));
     }
 
-    /** Its turn has come; what has changed since it was looked at first counts. */
+    /**
+     * Checks the append again as it leaves the preparation queue, since the replica or its settings may have changed.
+     */
     private void admitInTurn(PendingAppend append) throws DamagedLogException {
         Admission verdict = admit(append, replica.core().isCrowded(), admission::checkPrepared);
         if (verdict instanceof Admission.Refused refused) refuse(append, refused);
@@ -159,7 +165,7 @@ final class AppendIntake {
         if (unwritten.ready.isFull()) write();
     }
 
-    /** What the check itself trips over is refused like anything else, alone. */
+    /** If the check throws, only this append is refused. */
     private Admission admit(PendingAppend append, boolean crowded, Check check) {
         Refusal replicaSays = replica.core().refusals().ofAppend(append.acks(), crowded);
         if (replicaSays != null) return new Admission.Refused(replicaSays);

@@ -22,7 +22,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings admitted appends into the log, all that were collected in one gathered write, and tells the core of it. */
+/** Appends the queued batches to the log in one gathered write, and reports the write to the core. */
 final class AppendWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(AppendWriter.class);
@@ -39,9 +39,9 @@ final class AppendWriter {
     }
 
     /**
-     * Whatever comes of it, each is answered, or known to the core, and its memory is given back.
+     * Whatever the outcome, each append is answered or handed to the core, and its memory is released.
      *
-     * @param admission what they were admitted by
+     * @param admission the checks that admitted the appends
      */
     void write(List<PendingAppend> appends, BatchAdmission admission) throws DamagedLogException {
         try {
@@ -63,11 +63,11 @@ final class AppendWriter {
         List<ByteBuffer> batches = new ArrayList<>(appends.size());
         List<WrittenAppend> written = assignOffsets(appends, admission, batches, repeated);
         if (!written.isEmpty()) write(written, batches.toArray(ByteBuffer[]::new));
-        // Behind the write, because what they repeat may be part of it.
+        // After the write, because it may contain the original of a duplicate.
         repeated.forEach(this::answerRepeated);
     }
 
-    /** Producers' sequences are judged here, where the order of the log is decided. */
+    /** Also checks producers' sequence numbers, because the order of the log is decided here. */
     private List<WrittenAppend> assignOffsets(
             List<PendingAppend> appends,
             BatchAdmission admission,
@@ -98,7 +98,7 @@ final class AppendWriter {
         return assigned;
     }
 
-    /** Each is answered, or known to the core, unless it throws. */
+    /** Unless this throws, each append is answered or handed to the core. */
     void write(List<WrittenAppend> written, ByteBuffer[] batches) throws DamagedLogException {
         answerThoseWhoDoNotWait(written);
         try {
@@ -142,8 +142,8 @@ final class AppendWriter {
     }
 
     /**
-     * The log has taken back what it had begun to write: reads go on, and so do writes when they can. Where the
-     * set went into two segments, the part in the first is there, and is acknowledged.
+     * Handles a failed write, which the log has rolled back. Reads continue, and later writes are still tried. If the
+     * write spanned two segments, the part in the first one is in the log and is acknowledged.
      */
     private void refuseUnwritten(List<WrittenAppend> appends, IOException trouble) {
         log.producers().rollBack(log.logEndOffset());
@@ -165,7 +165,7 @@ final class AppendWriter {
         }
     }
 
-    /** It may repeat what this very write has failed to bring into the log. */
+    /** A duplicate is refused if its original was in the write that has just failed. */
     private void answerRepeated(WrittenAppend repeated) {
         if (repeated.endOffset() <= log.logEndOffset()) replica.step(new ReplicaEvent.Repeated(repeated));
         else

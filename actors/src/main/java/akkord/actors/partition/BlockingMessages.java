@@ -15,9 +15,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what may take long (opening, closing, cutting and deleting files, or forcing them) off the event loops that
- * {@link PartitionThreads} lets a replica run on: such a message waits until the replica has a thread that may block.
- * Slow messages stay in order among themselves; others may pass them, as if they had come sooner.
+ * Keeps slow file operations (open, close, truncate, delete, flush) off the event loops on which {@link
+ * PartitionThreads} runs a replica. A message that may block is deferred until the replica runs on a pool thread.
+ * Deferred messages keep their order; other messages may overtake them.
  */
 final class BlockingMessages {
 
@@ -28,7 +28,7 @@ final class BlockingMessages {
         this.replica = replica;
     }
 
-    /** What is to be handled now; null: nothing yet. */
+    /** Returns the message to handle now, or null if there is none yet. */
     @Nullable
     Object next(Object message) {
         if (message == OwnMessage.BlockingTurn.BLOCKING_TURN) return first();
@@ -42,7 +42,10 @@ final class BlockingMessages {
         return null;
     }
 
-    /** Told again and again on an event loop, until its turn is over and the next one is elsewhere. */
+    /**
+     * Takes the first deferred message. On an event loop it resends {@code BlockingTurn} instead, until the actor is
+     * scheduled on a pool thread.
+     */
     private @Nullable Object first() {
         if (PartitionThreads.onEventLoop()) {
             turn();
@@ -58,7 +61,7 @@ final class BlockingMessages {
         replica.actor.getSelf().tell(OwnMessage.BlockingTurn.BLOCKING_TURN);
     }
 
-    /** The replica ends: what waits has the answer of what was still in its mailbox. */
+    /** The actor has stopped: deferred messages are answered like those left in its mailbox. */
     void stopped() {
         if (waiting.isEmpty()) return;
         PartitionThreads.blockingMessageHasThread();
@@ -66,7 +69,7 @@ final class BlockingMessages {
         waiting.clear();
     }
 
-    /** What is not known to be quick counts as slow: a turn elsewhere costs little. */
+    /** A message counts as blocking unless it is known to be quick: switching threads costs little. */
     private boolean mayBlock(Object message) {
         ReplicaLog log = replica.log.get();
         if (log == null) return !(message instanceof Append);

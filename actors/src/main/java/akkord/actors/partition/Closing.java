@@ -11,9 +11,9 @@ import akkord.protocol.partition.PartitionCommand.Close;
 import akkord.protocol.partition.PartitionCommand.Closed;
 
 /**
- * Last phase: the log is closed and nobody can find this replica any more, but some may have found it just
- * before. It refuses what they send for a little while, so that no one waits for an answer that cannot come,
- * then stops. Assigned again meanwhile, it opens again. Previous: any. Next: stopped, {@link Serving}.
+ * Last phase: the log is closed and the replica has left the registry. Callers may still hold a reference, so it
+ * refuses their requests for a short time and then stops. A new assignment in that time reopens it. Previous: any.
+ * Next: stopped, {@link Serving}.
  */
 final class Closing extends Phase {
 
@@ -44,7 +44,7 @@ final class Closing extends Phase {
         lifecycle.ended();
     }
 
-    /** Whoever waits only for the disk is answered, because closing flushes. */
+    /** Closing flushes the log, which acknowledges the appends that waited only for the disk. */
     private static void closeLog(Replica replica) {
         replica.view.deregister();
         ReplicaLog log = replica.log.get();
@@ -56,13 +56,13 @@ final class Closing extends Phase {
                 .noteHighWatermark(replica.partition, replica.state().highWatermarkToKeep());
     }
 
-    /** Nobody finds this replica from here on, and nobody waits in it. */
+    /** Removes the replica from the registry and refuses all waiting requests. */
     private static void leave(Replica replica) {
         replica.view.deregister();
         replica.stopServing(StorageRefusals.closed(replica.partition));
     }
 
-    /** Once: when whoever asked has heard of it, another replica may have a folder of that name. */
+    /** Deletes the files only once: after the response, a new replica may use a folder of the same name. */
     private void dismiss() {
         if (filesAreGone) return;
         filesAreGone = true;

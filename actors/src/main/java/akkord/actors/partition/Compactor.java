@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the logs of a node, leaders' and followers' alike: the dirtiest first, each by one thread. What it may take of the
- * disk and of memory is bounded, whatever the logs' size. Settings hold from the next pass on.
+ * Compacts a node's logs, of leaders and followers alike: the dirtiest first, each on one thread. Disk bandwidth and
+ * memory are bounded, whatever the size of the logs. Changed settings apply from the next pass.
  */
 public final class Compactor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
-    /** The heap is the partitions' and the clients' first. */
+    /** Compaction gets at most these fractions of the heap; partitions and clients need the rest. */
     private static final int KEYS_SHARE_OF_HEAP = 8;
 
     private static final int BATCH_SHARE_OF_HEAP = 16;
@@ -44,10 +44,12 @@ public final class Compactor implements AutoCloseable {
 
     private final Set<LogCompaction> underWay = new HashSet<>();
 
-    /** Logs that had trouble or nothing to do, and until when they are left alone, by {@link System#nanoTime}. */
+    /**
+     * Logs whose last pass failed or had nothing to do, and the {@link System#nanoTime} until which they are skipped.
+     */
     private final Map<LogCompaction, Long> resting = new HashMap<>();
 
-    /** Logs that cannot be compacted as they are. */
+    /** Logs in which compaction found damage. They are skipped until they are reopened. */
     private final Set<LogCompaction> damaged = new HashSet<>();
 
     private int threads;
@@ -77,7 +79,10 @@ public final class Compactor implements AutoCloseable {
         thread.start();
     }
 
-    /** The first thread is always there, and sees to it that there are as many as are asked for. */
+    /**
+     * Thread 0 runs until the compactor is closed. The last thread starts another or exits, to match {@code
+     * log.cleaner.threads}.
+     */
     private void run(int number) {
         while (true) {
             int wanted = settings().integer("log.cleaner.threads");
@@ -96,7 +101,7 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    /** Whatever is wrong with one log, or with the disk that it is on, the others are compacted as soon as that can be done. */
+    /** Like {@link #next}, but logs an exception, so that one bad log or disk does not end the thread. */
     private @Nullable Due look() {
         try {
             return next();
@@ -115,7 +120,7 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    /** The log with the most to gain, and nobody else compacts it from here on. */
+    /** Returns the log that most needs compaction, and reserves it for the calling thread. */
     private synchronized @Nullable Due next() {
         Set<LogCompaction> open = new HashSet<>(context.logs().compacted());
         resting.keySet().retainAll(open);
@@ -154,7 +159,7 @@ public final class Compactor implements AutoCloseable {
             restFrom(log, trouble);
             return null;
         } catch (UncheckedIOException trouble) {
-            // as the names in a folder are read
+            // Thrown while listing a folder.
             restFrom(log, new IOException(trouble));
             return null;
         }
@@ -204,7 +209,7 @@ public final class Compactor implements AutoCloseable {
                 rate);
     }
 
-    /** For the people who run the cluster: it will not get better by itself. */
+    /** Stops compacting a damaged log and reports that to operators, since a retry would not help. */
     private synchronized void leave(LogCompaction log, DamagedLogException damage) {
         if (log.isClosed() || !damaged.add(log)) return;
         context.events()
@@ -233,7 +238,7 @@ public final class Compactor implements AutoCloseable {
         resting.put(log, System.nanoTime() + millis * 1_000_000);
     }
 
-    /** What is under way is given up soon; nothing of it is missed. */
+    /** Running passes are abandoned soon. No data is lost by that. */
     @Override
     public void close() {
         rate.close();
@@ -251,7 +256,7 @@ public final class Compactor implements AutoCloseable {
 
         @Override
         public <T> T inTurn(Step<T> step) throws IOException {
-            // a pass that was allowed a moment ago must not begin with what has been written since it no longer is
+            // If compaction is no longer allowed, the pass must not include records written since then.
             LogTurn<T> turn = new LogTurn<>(stable -> step.run(allowed.getAsBoolean() ? stable : 0));
             handle.tell(new OwnMessage.Background(turn));
             return turn.await();

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's log, which may be opened and closed several times while the replica's actor lives. Each opening has a
- * number: an answer that belongs to an earlier one says nothing of the log that is open now. Only touched by the actor.
+ * A replica's log, which may be opened and closed several times during the actor's life. Each opening has a number, so
+ * that responses for an earlier one can be ignored. Only used on the actor.
  */
 final class CurrentLog {
 
@@ -26,7 +26,7 @@ final class CurrentLog {
     private @Nullable ReplicaLog log;
     private int opening;
 
-    /** @param mailbox of the replica's actor, which hears there how flushes have ended; any thread uses it */
+    /** @param mailbox sends the results of flushes to the replica's actor; called from any thread */
     CurrentLog(ReplicaLogs logs, TopicPartition partition, Consumer<OwnMessage> mailbox) {
         this.logs = logs;
         this.partition = partition;
@@ -39,7 +39,10 @@ final class CurrentLog {
         return log;
     }
 
-    /** Below it everything is committed, and every transaction has ended; the high watermark where there are none. */
+    /**
+     * Below this offset all records are committed and all transactions have ended. Equals the high watermark if no
+     * transaction is open.
+     */
     long lastStableOffset(ReplicaState state) {
         if (log == null) return state.highWatermark();
         return Math.max(state.logStartOffset(), log.producers().lastStableOffset(state.highWatermark()));
@@ -92,9 +95,9 @@ final class CurrentLog {
     }
 
     /**
-     * Also when the log could not be opened. A failure is told, but does not hold up the rest of the node.
+     * Deletes the files, even if the log could not be opened. A failure is only logged.
      *
-     * @param mayHaveFiles whether there may be files of a log that is not open
+     * @param mayHaveFiles whether files may exist although the log is not open
      */
     void delete(boolean mayHaveFiles) {
         ReplicaLog deleting = log;

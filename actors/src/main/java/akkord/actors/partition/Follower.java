@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a serving replica does with what comes from its leader: takes over batches as they are, with their offsets,
- * epochs and producers. Whether something is still wanted, and what follows from it, the core says.
+ * Appends the batches that a follower fetched, unchanged, with their offsets, epochs and producers. The core decides
+ * whether a fetch response is still current and what happens next.
  */
 final class Follower {
 
@@ -40,7 +40,7 @@ final class Follower {
         this.log = log;
     }
 
-    /** The bytes are given back in any case. */
+    /** Always releases the records' buffer. */
     void onRecords(ReplicaRecords records) throws DamagedLogException {
         ByteBuffer bytes = records.batches().buffer();
         int size = bytes.remaining();
@@ -59,7 +59,7 @@ final class Follower {
         }
     }
 
-    /** @param bytes that the log has grown by */
+    /** @param bytes how much the log has grown */
     private void replicated(
             FetchPosition position,
             long highWatermark,
@@ -85,8 +85,9 @@ final class Follower {
     }
 
     /**
-     * Records were deleted up to the middle of a batch: the leader's log begins there, and what it sends first with
-     * the whole batch. A log that is still empty begins with it too; its records below the start are never shown.
+     * After records were deleted up to the middle of a batch, the leader's log starts inside that batch, but the leader
+     * sends it whole. An empty log is restarted at the batch's base offset; records below the log start offset are
+     * never served.
      */
     private void beginWithItsFirstBatch(ByteBuffer bytes) throws IOException {
         boolean empty = log.logStartOffset() == log.logEndOffset();
@@ -94,7 +95,9 @@ final class Follower {
             log.restartAt(RecordBatch.baseOffset(bytes, bytes.position()));
     }
 
-    /** A full disk, or bytes that came damaged: nothing of it is in the log, or whole batches of it are. */
+    /**
+     * Handles a full disk or corrupt batches. The log holds either none of the response or some whole batches of it.
+     */
     private void tryAgainLater(FetchPosition position, int size, IOException trouble) {
         if (!troubled)
             LOG.atWarn()
@@ -117,7 +120,7 @@ final class Follower {
         LOG.atInfo().addKeyValue("partition", replica.partition).log("the follower takes over records again");
     }
 
-    /** After a failure, from where the log ends now. */
+    /** Resumes fetching after a failure, from the current log end offset. */
     void onAgain(OwnMessage.FollowAgain again) {
         if (!replica.core().awaits(again.position())) return;
         boolean grown = log.logEndOffset() > again.position().fetchOffset();

@@ -5,7 +5,7 @@ import akkord.persistence.log.producers.ProducerTable;
 import akkord.protocol.partition.PartitionCommand.KnownProducer;
 import akkord.protocol.partition.PartitionCommand.ProducersResult;
 
-/** The log's producers, in the words of the answer. */
+/** Converts the log's producer table to the response of {@code DescribeProducers}. */
 final class KnownProducers {
 
     private KnownProducers() {}

@@ -20,28 +20,28 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The clock of a node's logs: one actor with four timers, where a timer in each of some thousand idle replicas
- * would wake them all for nothing. It reads their views and tells only those that have something to do. Spawn it
- * once a node, on {@link Partition#dispatcher()}.
+ * Schedules the periodic work on a node's logs. Timers in each of thousands of idle replicas would wake them all
+ * needlessly; this actor reads their views and messages only those that may have work. Spawn it once per node, on
+ * {@link Partition#dispatcher()}.
  */
 public final class LogHousekeeping extends AbstractBehavior<LogHousekeeping.Tick> {
 
-    /** What is due. */
+    /** The periodic tasks. */
     public enum Tick {
-        /** Segments that are too old or too many go; segments that are old enough are closed. */
+        /** Deletes segments by retention, and rolls segments by age. */
         RETENTION,
-        /** Logs that could not be opened may be by now. */
+        /** Retries logs that could not be opened. */
         REOPEN,
-        /** Producers that have not written for long are forgotten. */
+        /** Expires idle producers. */
         PRODUCERS,
-        /** How far every log is safe is written down, and what each knows of its producers. */
+        /** Checkpoints each log's recovery point and producer state. */
         CHECKPOINT,
-        /** How far every log is committed is written down. */
+        /** Checkpoints each log's high watermark. */
         HIGH_WATERMARKS
     }
 
     private final PartitionContext context;
-    /** Where each log ended at the last checkpoint: nothing is to be written down of one that has not grown. */
+    /** Each log's end offset at the last checkpoint. A log that has not grown needs no new producer checkpoint. */
     private Map<PartitionHandle, Long> endsAtCheckpoint = Map.of();
 
     private LogHousekeeping(ActorContext<Tick> actor, PartitionContext context) {
@@ -93,7 +93,10 @@ public final class LogHousekeeping extends AbstractBehavior<LogHousekeeping.Tick
                 .build();
     }
 
-    /** Costs little if it fails: a new leader has to hear from its followers again. */
+    /**
+     * A failure is harmless: after a restart, a leader has to wait for its followers' fetches to restore the high
+     * watermark.
+     */
     private Behavior<Tick> writeHighWatermarks() {
         for (PartitionHandle handle : context.registry().handles()) {
             PartitionView view = handle.view();
@@ -113,7 +116,10 @@ public final class LogHousekeeping extends AbstractBehavior<LogHousekeeping.Tick
         return this;
     }
 
-    /** Producers outlive their records, and so may the files: a log without records may have some of both. */
+    /**
+     * A log whose records were all deleted may still have producer state and files, so only logs that were never
+     * written are skipped.
+     */
     private static boolean mayHaveWork(PartitionView view) {
         return view.role() != Role.OFFLINE && view.logEndOffset() > 0;
     }
@@ -124,7 +130,7 @@ public final class LogHousekeeping extends AbstractBehavior<LogHousekeeping.Tick
         return this;
     }
 
-    /** Costs only time if it fails: a restart would look at more than it need. */
+    /** A failure only makes the next start recover more of the logs. */
     private Behavior<Tick> checkpoint() {
         checkpointProducers();
         try {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings an open log into another folder of its node while it is used. */
+/** Moves an open log to another folder of its node while it is in use. */
 final class LogRelocation {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRelocation.class);
@@ -37,7 +37,7 @@ final class LogRelocation {
         if (outcome instanceof Outcome.Failed failed) stays(failed.folder(), failed.why());
         if (!(outcome instanceof Outcome.Moved)) return;
         replica.publish();
-        // it was closed in between, and so flushed
+        // The move closed the log, which flushed it.
         replica.step(new ReplicaEvent.Flushed(log.flushedOffset()));
         replica.announce(
                 "log-moved",

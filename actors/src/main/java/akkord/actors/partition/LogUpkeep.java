@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes from an open log what is no longer wanted: by age and size, by request, and producers that write no more. */
+/** Maintains an open log: retention by age and size, deletion of records on request, and expiry of idle producers. */
 final class LogUpkeep {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogUpkeep.class);
@@ -56,7 +56,9 @@ final class LogUpkeep {
         log.producers().expire(replica.context.nowMillis(), expirationMillis);
     }
 
-    /** Answers at once only if it refuses: else the core answers when the followers have followed. */
+    /**
+     * Answers at once only with a refusal. Otherwise the core answers when the followers have deleted the records too.
+     */
     void deleteRecords(DeleteRecords delete, TopicSettings settings) {
         long before = delete.beforeOffset() == -1 ? replica.state().highWatermark() : delete.beforeOffset();
         Refusal why = refuseDelete(before, settings);

@@ -5,14 +5,14 @@ import akkord.actors.partition.storage.ReplicaLog;
 import java.time.Duration;
 
 /**
- * What a replica could not write, and whether it would fit by now. Until then the replica must not be in sync: whoever wrote with
- * acks=all would wait for it, and for the next to find out.
+ * Tracks how many bytes a replica failed to write, and checks whether they would fit now. Until they do, the replica
+ * must stay out of the in-sync replicas, or producers with acks=all would wait for it.
  */
 final class MissingSpace {
 
     private final Replica replica;
 
-    /** None are missing: 0. */
+    /** 0 if no space is missing. */
     private long bytes;
 
     MissingSpace(Replica replica) {
@@ -27,7 +27,7 @@ final class MissingSpace {
         lookLater();
     }
 
-    /** Now and then; at the latest whoever writes finds out. */
+    /** Checks for free space, and schedules the next check if there is still too little. */
     void look() {
         if (bytes == 0) return;
         ReplicaLog log = replica.log.get();
@@ -41,7 +41,7 @@ final class MissingSpace {
         replica.actor.scheduleOnce(pause, replica.actor.getSelf(), OwnMessage.LookForSpace.LOOK_FOR_SPACE);
     }
 
-    /** Something was written, or could be. */
+    /** A write has succeeded, or there is space for one. */
     void over() {
         if (bytes == 0) return;
         bytes = 0;

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log cannot be used: everything is refused with the reason, which also stands in the view. A damaged log
- * stays here until it can be copied anew, or a person has acted; any other trouble is tried again at each sweep. Next:
- * {@link Serving} or {@link Closing}.
+ * The log cannot be used: every request is refused with the reason, which the view shows too. A damaged log stays
+ * offline until it can be copied from the leader or an operator acts. Other failures, except a failed flush, are
+ * retried at each sweep. Next: {@link Serving} or {@link Closing}.
  */
 final class Offline extends Phase {
 
@@ -29,7 +29,11 @@ final class Offline extends Phase {
         replica.controller.reportFailure(ReplicaNews.OFFLINE);
     }
 
-    /** Everyone who waits is told {@code why}; the log is closed. @param retry open it again by and by */
+    /**
+     * Refuses all waiting requests with {@code why} and closes the log.
+     *
+     * @param retry whether to try reopening the log periodically
+     */
     static Behavior<Object> enter(ReplicaLifecycle lifecycle, Refusal why, boolean retry) {
         Replica replica = lifecycle.replica;
         boolean news = !lifecycle.isOffline();
@@ -45,14 +49,14 @@ final class Offline extends Phase {
         return damaged(lifecycle, String.valueOf(damaged.getMessage()));
     }
 
-    /** @param what is wrong, and where */
+    /** @param what describes the damage and its location */
     static Behavior<Object> damaged(ReplicaLifecycle lifecycle, String what) {
         Behavior<Object> offline = enter(lifecycle, StorageRefusals.damaged(lifecycle.replica.partition, what), false);
         lifecycle.repair.found(what);
         return offline;
     }
 
-    /** The files would not do what was to be done with them. */
+    /** A file operation has failed. */
     static Behavior<Object> unusable(ReplicaLifecycle lifecycle, IOException trouble) {
         Replica replica = lifecycle.replica;
         return trouble instanceof DamagedLogException damaged
@@ -69,7 +73,7 @@ final class Offline extends Phase {
         return enter(lifecycle, StorageRefusals.failed(replica.partition, unexpected), true);
     }
 
-    /** Remembered for when the log can be opened; a role is of no use without it. */
+    /** Stores the assignment until the log can be opened. */
     @Override
     Behavior<Object> onAssign(Assign assign) {
         boolean caughtUp = replica.assignment.isCaughtUpBy(assign);

@@ -13,7 +13,7 @@ import akkord.protocol.partition.PartitionCommand.Close;
 import java.io.IOException;
 import java.util.Objects;
 
-/** First phase: waits to be told what it is a replica of, then opens the log. Next: {@link Serving} or {@link Offline}. */
+/** First phase: waits for the first assignment, then opens the log. Next: {@link Serving} or {@link Offline}. */
 final class Opening extends Phase {
 
     private Opening(ReplicaLifecycle lifecycle) {
@@ -40,7 +40,8 @@ final class Opening extends Phase {
             replica.view.register();
             lifecycle.repair.decided(assign.image());
             if (lifecycle.isOffline()) replica.announce("partition-online", replica.partition + " is open again");
-            // they may have changed before anyone could find this replica to tell it
+            // The defaults may have changed before the replica was in the registry, where it would have been
+            // notified.
             if (replica.context.brokerSettings().now() != defaults)
                 replica.actor.getSelf().tell(OwnMessage.SettingsChanged.SETTINGS_CHANGED);
             return lifecycle.become(PartitionPhase.SERVING, "the log is open", new Serving(lifecycle, log, settings));

@@ -11,45 +11,50 @@ import akkord.protocol.partition.FetchPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica tells itself, or is told by the node's housekeeping. {@code PartitionCommand} is sealed and the
- * public protocol; the actor takes both.
+ * Messages that a replica's actor gets from itself, or from the node's housekeeping and compactor. They never leave the
+ * node.
  */
 sealed interface OwnMessage {
 
-    /** Stands in the mailbox behind every append that came before it: write them all. */
+    /** Writes the queued appends. Arrives after every append that was already in the mailbox. */
     enum WriteNow implements OwnMessage {
         WRITE_NOW
     }
 
-    /** A flush is over: one of this replica's, or a failed one of whoever. @param opening which opening of the log it belongs to; @param failure null if it went well */
+    /**
+     * A flush requested by this replica has ended, or any flush of its log has failed.
+     *
+     * @param opening see {@link CurrentLog#opening}
+     * @param failure null on success
+     */
     record FlushDone(int opening, long offset, @Nullable Throwable failure) implements OwnMessage {}
 
-    /** An append whose batches had to be prepared can be written now, or not at all. */
+    /** The preparation of an append's batches has succeeded or failed. */
     record Prepared(PendingAppend append, Preparation.Outcome outcome) implements OwnMessage {}
 
     /**
-     * The word of a producer's coordinator.
+     * The transaction coordinator's response to adding this partition to a transaction.
      *
-     * @param transaction that the partition is part of, by its number
-     * @param why null if it is
+     * @param transaction the number of that transaction
+     * @param why null on success
      */
     record Joined(
             JoiningProducers.Question question,
             int transaction,
             @Nullable Refusal why) implements OwnMessage {}
 
-    /** A producer's deadline has come. */
+    /** The {@link WakeTimer} has fired. */
     enum Wake implements OwnMessage {
         WAKE
     }
 
-    /** A follower could not write what it was given; its pause is over. */
+    /** A follower's backoff after a failed write is over. */
     record FollowAgain(FetchPosition position) implements OwnMessage {}
 
     /**
-     * The controller's word on other in-sync replicas; {@code outcome} is null when there was none.
+     * The controller's response to a proposal of in-sync replicas; {@code outcome} is null if there was no response.
      *
-     * @param minInsyncReplicas what was committed by when it was asked
+     * @param minInsyncReplicas the value in effect when the proposal was sent
      */
     record IsrAnswered(
             int partitionEpoch,
@@ -57,49 +62,56 @@ sealed interface OwnMessage {
             @Nullable IsrChanged outcome) implements OwnMessage {}
 
     /**
-     * The controller's word on a log that was opened again; {@code image} is null when it said no, or nothing.
+     * The controller's response to the report that the log was reopened; {@code image} is null after a refusal or
+     * without a response.
      *
-     * @param opening which opening of the log it belongs to: it knows of no later losses
+     * @param opening the opening that was reported; the response does not cover later losses
      */
     record ReturnAnswered(int opening, @Nullable PartitionImage image) implements OwnMessage {}
 
-    /** A copy of the log in another folder has come so far that its owner is to look after it. @param opening which opening of the log it is a copy of */
+    /**
+     * The copy of the log in another folder is ready for the actor's next step.
+     *
+     * @param opening the opening of the log that is being copied
+     */
     record LogCopied(int opening) implements OwnMessage {}
 
-    /** There may be room again for what could not be written. */
+    /** Checks whether the disk has space again. */
     enum LookForSpace implements OwnMessage {
         LOOK_FOR_SPACE
     }
 
-    /** The controller's word on a log that is damaged; {@code decided} is null when it said no, or nothing. */
+    /**
+     * The controller's response to a report of damage; {@code decided} is null after a refusal or without a response.
+     */
     record DamageAnswered(@Nullable PartitionImage decided) implements OwnMessage {}
 
-    /** Look after the log. */
+    /** Periodic work on the log. */
     enum Sweep implements OwnMessage {
-        /** Retention, rolling by age; open it again if it could not be opened. */
+        /** Applies retention and rolls by age; retries a log that could not be opened. */
         SEGMENTS,
-        /** Forget producers that have not written for long. */
+        /** Expires idle producers. */
         PRODUCERS,
-        /** Write down what is known of the producers. */
+        /** Checkpoints the producer state. */
         PRODUCERS_CHECKPOINT,
-        /** Report the log's compaction progress to the other replicas. */
+        /** Reports the log's compaction progress to the other replicas. */
         COMPACTION_PROGRESS
     }
 
-    /** A thread in the background waits for its turn with the log. */
+    /** A background thread needs the actor to run a step on the log. */
     record Background(LogTurn<?> turn) implements OwnMessage {}
 
-    /** The node's defaults are not what they were. */
+    /** The node's default settings have changed. */
     enum SettingsChanged implements OwnMessage {
         SETTINGS_CHANGED
     }
 
-    /** The first of the {@link BlockingMessages} may have its turn. */
+    /** Handles the first message that {@link BlockingMessages} has deferred. */
     enum BlockingTurn implements OwnMessage {
         BLOCKING_TURN
     }
 
-    /** Nobody should know this replica any more. */
+    /** The linger time of {@link Closing} is over. */
     enum LingerOver implements OwnMessage {
         LINGER_OVER
     }

@@ -33,8 +33,8 @@ public final class Partition {
     }
 
     /**
-     * What should not happen takes the replica offline, loudly, with everyone who waits answered; it is then
-     * opened again, as after a crash. (Akka's own restart would forget who waits and what was assigned.)
+     * On an unexpected exception, logs it, refuses all waiting requests and takes the replica offline. The log is later
+     * reopened as after a crash. Akka's own restart would lose the waiting requests and the assignment.
      */
     private static final class FailureGuard extends BehaviorInterceptor<Object, Object> {
 

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * What the partition replicas of one node share.
+ * The settings and services shared by all partition replicas of a node.
  *
- * @param lostRecords told when a replica finds out that it lacks what counted as stored
- * @param transactions the way to the coordinators, which are there later than the first replicas
+ * @param lostRecords notified when a replica finds that it has lost stored records
+ * @param transactions access to the transaction coordinators, which start later than the first replicas
  */
 public record PartitionContext(
         int nodeId,
@@ -30,7 +30,7 @@ public record PartitionContext(
         LostRecords lostRecords,
         Supplier<TransactionAccess> transactions) {
 
-    /** A node by itself. */
+    /** For a standalone node, without replication or transactions. */
     public PartitionContext(
             int nodeId,
             ReplicaLogs logs,
@@ -52,7 +52,7 @@ public record PartitionContext(
                 () -> TransactionAccess.NONE);
     }
 
-    /** The cluster's dynamic settings, by node: replicas that are open take over at once what concerns this one. */
+    /** Takes the cluster's dynamic settings by node id. Open replicas apply this node's at once. */
     public void nodeConfigChanged(Map<Integer, Map<String, String>> nodeConfig) {
         if (!brokerSettings.update(nodeConfig)) return;
         for (PartitionHandle handle : registry.handles()) handle.tell(OwnMessage.SettingsChanged.SETTINGS_CHANGED);
@@ -66,7 +66,7 @@ public record PartitionContext(
                 Map.of("topic", partition.topic(), "partition", Integer.toString(partition.partition())));
     }
 
-    /** What records and their producers are dated by. Whatever waits goes by {@link SteadyTime}. */
+    /** Wall-clock time, for timestamps of records and producers. Timeouts use {@link SteadyTime}. */
     long nowMillis() {
         return clock.millis();
     }

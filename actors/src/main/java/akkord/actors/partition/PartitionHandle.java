@@ -8,7 +8,7 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionView;
 
-/** What the node's registry keeps of one replica: its actor, and the view it published last. */
+/** A replica's entry in the node's registry: its actor and its latest view. */
 final class PartitionHandle implements LocalPartition {
 
     private final ActorRef<Object> self;
@@ -46,7 +46,7 @@ final class PartitionHandle implements LocalPartition {
         return registry.lease();
     }
 
-    /** @param watermarkToKeep how much of the view's high watermark may be written down for the next start */
+    /** @param watermarkToKeep the part of the view's high watermark that may be checkpointed */
     void publish(PartitionView newView, long watermarkToKeep) {
         highWatermarkToKeep = watermarkToKeep;
         view = newView;

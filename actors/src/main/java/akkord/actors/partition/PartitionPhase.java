@@ -1,13 +1,13 @@
 package akkord.actors.partition;
 
-/** What a replica's actor is doing. */
+/** The phase of a replica's actor. */
 public enum PartitionPhase {
-    /** It has not been told yet what it is a replica of. */
+    /** Waiting for the first assignment. */
     OPENING,
-    /** Its log is open: it leads or follows. */
+    /** The log is open, and the replica leads or follows. */
     SERVING,
-    /** Its log cannot be used; everything is refused with the reason. */
+    /** The log cannot be used; requests are refused with the reason. */
     OFFLINE,
-    /** Its log is closed; it refuses what still comes, then stops. */
+    /** The log is closed; the actor refuses late requests, then stops. */
     CLOSING
 }

@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
-/** The partition replicas of this node, as the doors find them: each enters when it is open and leaves when it closes. */
+/**
+ * The registry in which doors look up this node's replicas. A replica registers when its log is opened or goes offline,
+ * and leaves when it closes.
+ */
 public final class PartitionRegistry implements LocalPartitions {
 
     private final ConcurrentMap<TopicPartition, PartitionHandle> handles = new ConcurrentHashMap<>();
@@ -22,7 +25,9 @@ public final class PartitionRegistry implements LocalPartitions {
     private volatile Runnable opened = () -> {};
     private volatile LeaderLease lease = LeaderLease.UNLIMITED;
 
-    /** {@code opened} is run, briefly and by any thread, each time a replica has entered. One listener. */
+    /**
+     * Sets the only listener that is called after a replica has registered. It runs on any thread and must be quick.
+     */
     public void whenOneOpens(Runnable opened) {
         this.opened = opened;
     }
@@ -65,13 +70,13 @@ public final class PartitionRegistry implements LocalPartitions {
         phases.addAndGet(phase.ordinal(), change);
     }
 
-    /** Takes the place of a former replica of the same name, for example of a deleted topic. */
+    /** Replaces any earlier replica of the same name, for example of a deleted topic. */
     void put(PartitionHandle handle) {
         handles.put(handle.view().partition(), handle);
         opened.run();
     }
 
-    /** Only if it has not been replaced already. */
+    /** Does nothing if the handle has been replaced. */
     void remove(PartitionHandle handle) {
         handles.remove(handle.view().partition(), handle);
     }

@@ -25,7 +25,7 @@ public record PartitionSettings(
 
     /**
      * @param config the whole configuration of the node
-     * @param durability what {@code akkord.durability} says
+     * @param durability the value of {@code akkord.durability}
      */
     public static PartitionSettings from(Config config, Durability durability) {
         Config partition = config.getConfig("akkord.partition");

@@ -16,16 +16,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Where partitions run. What comes through an {@link EventLoops event loop} is done on that loop's thread, behind the
- * reading of its sockets: nobody has to be woken, and what was read together is written together. Everything else runs
- * on threads of its own, and so does what may take long ({@link BlockingMessages}).
+ * The executor of partition actors. An actor woken from an {@link EventLoops event loop} runs on that loop's thread,
+ * after the loop has read its sockets. That saves a thread switch, and requests that were read together are written
+ * together. All other work runs in a thread pool, as does work that may block ({@link BlockingMessages}).
  *
- * <p>A disk that holds up a loop holds up its clients: after a turn that took longer than
- * {@code event-loop.turn-max}, partitions leave the loops alone for {@code event-loop.pause}.
+ * <p>A slow disk would stall all clients of a loop. After a run longer than {@code event-loop.turn-max}, partitions use
+ * only the pool for {@code event-loop.pause}.
  */
 public final class PartitionThreads extends ExecutorServiceConfigurator {
 
-    /** How many partitions wait to be run on a thread of their own. */
+    /** The number of partitions that wait for a pool thread. */
     private static final AtomicInteger MESSAGES_THAT_MAY_BLOCK = new AtomicInteger();
 
     private static final ThreadLocal<Boolean> ON_LOOP = ThreadLocal.withInitial(() -> false);
@@ -42,12 +42,12 @@ public final class PartitionThreads extends ExecutorServiceConfigurator {
         this.pauseNanos = config.getDuration("event-loop.pause").toNanos();
     }
 
-    /** Whether a partition runs on the thread of an event loop just now. */
+    /** Whether the calling partition is running on an event loop's thread. */
     static boolean onEventLoop() {
         return ON_LOOP.get();
     }
 
-    /** Until {@link #blockingMessageHasThread}, event loops are given nothing new. */
+    /** Sends all new work to the pool, until {@link #blockingMessageHasThread} is called. */
     static void blockingMessageWaits() {
         MESSAGES_THAT_MAY_BLOCK.incrementAndGet();
     }

@@ -33,9 +33,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How transactions begin and end in a partition that is led here. The first batch of each waits until its coordinator has said
- * that the partition is part of it, and so will be told of the end; what follows it asks nobody. Markers of the end are written
- * behind all that was collected.
+ * Begins and ends transactions on a partition's leader. A transaction's first batch waits until the coordinator
+ * confirms that the partition is part of it and will get its marker. Later batches need no confirmation. Markers are
+ * written after all queued appends.
  */
 final class PartitionTransactions {
 
@@ -49,7 +49,10 @@ final class PartitionTransactions {
         this.joining = replica.unwritten.joining;
     }
 
-    /** Whether an admitted append has to wait for a coordinator. One of an epoch that is over is refused without asking. */
+    /**
+     * Whether an admitted append must wait for the coordinator. An append with an old producer epoch does not: it is
+     * refused later.
+     */
     boolean isToJoin(PendingAppend append) {
         if (!append.isInTransaction()) return false;
         if (joining.isBehind(append)) return true;
@@ -102,7 +105,9 @@ final class PartitionTransactions {
         return new OwnMessage.Joined(question, -1, why);
     }
 
-    /** Those that have waited for this and may be written now; the others are refused. */
+    /**
+     * Returns the appends that waited for this response. If the response is an error, refuses them and returns none.
+     */
     List<PendingAppend> joined(OwnMessage.Joined answer) {
         List<PendingAppend> waited = joining.answered(answer.question());
         Refusal why = answer.why();
@@ -115,10 +120,11 @@ final class PartitionTransactions {
     }
 
     /**
-     * Ends what the same producer has open here in an earlier epoch, if it has. Its coordinator lets it begin another transaction
-     * only when each partition has the marker of the latest; so this one has lost it, because all replicas lost power, or one leads
-     * that was not in sync. Nobody knows any more how it ended, and more of it may be lost: it is aborted, for otherwise neither
-     * this producer nor readers of committed records would ever go on.
+     * Returns an abort for a transaction that the producer still has open here from an earlier epoch, or null if there
+     * is none. The coordinator begins a new transaction only after every partition has the previous marker. So this
+     * partition has lost the marker: all replicas lost power, or the leader was not in sync. The outcome is unknown and
+     * records may be missing too. Without the abort, the producer and {@code read_committed} consumers would be blocked
+     * forever.
      */
     @Nullable
     EndTransaction lostEnd(OwnMessage.Joined answer) {
@@ -144,11 +150,11 @@ final class PartitionTransactions {
         }
     }
 
-    /** @param writer to write the marker with */
+    /** Writes the transaction's marker, or refuses the request. */
     void end(EndTransaction end, AppendWriter writer) throws DamagedLogException {
         Ending ending = new Ending(end.replyTo());
         try {
-            // however many appends wait: whoever has begun can end
+            // The limit on waiting appends does not apply to markers: an open transaction must be able to end.
             Refusal why = replica.core().refusals().ofAppend(Acks.ALL, false);
             if (why != null) {
                 ending.refuse(why);
@@ -185,7 +191,7 @@ final class PartitionTransactions {
         return new WrittenAppend(offset, offset + 1, bytes, -1, Acks.ALL, end.deadlineMillis(), ending);
     }
 
-    /** Whoever ends a transaction is answered once, as a producer that waits for all replicas. */
+    /** Answers {@code EndTransaction} exactly once. The marker is acknowledged like an append with acks=all. */
     private static final class Ending implements Reply<AppendResult> {
 
         private final Reply<TransactionEnded> replyTo;

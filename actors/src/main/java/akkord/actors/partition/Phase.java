@@ -33,9 +33,8 @@ import akkord.protocol.partition.PartitionCommand.TransactionEnded;
 import java.util.List;
 
 /**
- * The table of handlers every phase of a replica has. What a phase does not override is the answer of a replica
- * that does not serve: refuse with {@link #refusal()}, complete, ignore. Whatever the phase, whoever asks is
- * answered.
+ * The message handlers of all phases of a replica. The defaults are those of a replica that is not serving: they refuse
+ * with {@link #refusal()}, complete a fetch, or ignore the message. Every request is answered in every phase.
  */
 abstract class Phase extends AbstractBehavior<Object> {
 
@@ -89,14 +88,14 @@ abstract class Phase extends AbstractBehavior<Object> {
                 .build();
     }
 
-    /** Why a phase that does not serve refuses. */
+    /** The error with which this phase refuses requests. */
     abstract Refusal refusal();
 
     abstract Behavior<Object> onAssign(Assign assign);
 
     abstract Behavior<Object> onClose(Close close);
 
-    /** Whoever has found it is refused for a while, as ever; what nobody finds need not linger. */
+    /** Closes and lingers as usual. Phases in which the replica is not registered override this to stop at once. */
     Behavior<Object> onStopWithShard() {
         return onClose(new Close(false, closed -> {}));
     }
@@ -127,7 +126,7 @@ abstract class Phase extends AbstractBehavior<Object> {
         return new ReplicaEvent.OutOfRange(range.position(), range.leaderLogStartOffset());
     }
 
-    /** Of no use to a replica that does not serve. */
+    /** Releases the records unused. */
     Behavior<Object> onReplicaRecords(ReplicaRecords records) {
         records.batches().release().run();
         return this;
@@ -149,12 +148,12 @@ abstract class Phase extends AbstractBehavior<Object> {
         return this;
     }
 
-    /** A replica that is closed again by now will tell again. */
+    /** Ignored: a replica reports again when its log is next opened. */
     Behavior<Object> onReturnAnswered(OwnMessage.ReturnAnswered answered) {
         return this;
     }
 
-    /** Something between leader and follower that only the core has to know. */
+    /** A replication event that concerns only the core. */
     Behavior<Object> onReplicaEvent(ReplicaEvent event) {
         return this;
     }
@@ -194,12 +193,12 @@ abstract class Phase extends AbstractBehavior<Object> {
         return this;
     }
 
-    /** Its producer was told when the replica stopped serving. */
+    /** Ignored: the append was refused when the replica stopped serving. */
     Behavior<Object> onPrepared(OwnMessage.Prepared prepared) {
         return this;
     }
 
-    /** Who waited for it has been told, too. */
+    /** Ignored: the waiting appends were refused when the replica stopped serving. */
     Behavior<Object> onJoined(OwnMessage.Joined joined) {
         return this;
     }
@@ -221,12 +220,12 @@ abstract class Phase extends AbstractBehavior<Object> {
         return this;
     }
 
-    /** What is not open reads them when it opens. */
+    /** Ignored: the settings are read when the log is opened. */
     Behavior<Object> onSettingsChanged() {
         return this;
     }
 
-    /** Whoever has asked sees that the log stays where it is. */
+    /** Ignored: the log stays in its folder. */
     Behavior<Object> onMoveLog(MoveLog move) {
         return this;
     }
@@ -243,7 +242,7 @@ abstract class Phase extends AbstractBehavior<Object> {
         return this;
     }
 
-    /** A replica that is closed by now need not be mended. */
+    /** Ignored: a closed replica needs no repair. */
     Behavior<Object> onDamageAnswered(OwnMessage.DamageAnswered answered) {
         return this;
     }

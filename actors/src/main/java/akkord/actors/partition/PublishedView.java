@@ -10,7 +10,7 @@ import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionView;
 import org.jspecify.annotations.Nullable;
 
-/** What the rest of the node sees of a replica: an immutable view, and whether the registry has it. */
+/** Publishes a replica's immutable view to the rest of the node, and adds the replica to the registry or removes it. */
 final class PublishedView {
 
     private final TopicPartition partition;
@@ -64,12 +64,11 @@ final class PublishedView {
         return handle.lease().hasExpired(handle.view());
     }
 
-    /** From here on anyone may find the replica. */
     void register() {
         registry.put(handle);
     }
 
-    /** Nobody finds it any more; who has found it before may still come. */
+    /** Callers that looked the replica up earlier may still send to it. */
     void deregister() {
         registry.remove(handle);
     }

@@ -4,7 +4,7 @@ import akkord.protocol.partition.Reply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends answers. A receiver's mistake must not become the partition's. */
+/** Sends responses. An exception in the receiver's callback is logged and does not affect the partition. */
 final class Replies {
 
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);

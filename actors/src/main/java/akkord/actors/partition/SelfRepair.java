@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a replica does about damage in its log, whoever has found it: the controller does without it, and when others have
- * everything its log is set aside and copied anew from the leader. Once the copy is in sync what was set aside goes. When that may
- * be, the core says.
+ * Repairs a damaged log. The controller removes the replica from the in-sync replicas. Once other replicas have all
+ * records, the log is set aside and copied again from the leader. The old files are deleted when the copy is in sync.
+ * The core decides when each step is safe.
  *
- * <p>A disk that damages one copy after the other is given more and more time between them.
+ * <p>The pause between repairs doubles if the disk damages one copy after another.
  */
 final class SelfRepair {
 
@@ -33,7 +33,7 @@ final class SelfRepair {
 
     private final Replica replica;
 
-    /** Null as long as nothing is known to be wrong. */
+    /** Describes the damage; null if none is known. */
     private @Nullable String damage;
 
     private long offset;
@@ -44,27 +44,37 @@ final class SelfRepair {
     /** When the log was set aside; -1: not by this process. */
     private long begunMillis = -1;
 
-    /** Where the log ended that is set aside; the largest number if that is not known. */
+    /** The end offset of the log that was set aside; {@link Long#MAX_VALUE} if unknown. */
     private long formerEnd = Long.MAX_VALUE;
 
     SelfRepair(Replica replica) {
         this.replica = replica;
     }
 
-    /** In a log that can be used. What it has not was in the one before it, which is copied already. */
+    /**
+     * Handles a corrupt batch in a log that is still usable. An offset beyond the log end is ignored: it refers to the
+     * log before the last repair.
+     */
     void found(ReportBadBatch bad) {
         if (bad.offset() >= replica.state().logEndOffset()) return;
         if (damage == null) tell("replica-damaged", "is damaged: " + bad.message());
         begin(bad.message(), bad.offset());
     }
 
-    /** A log that has nothing yet is whole: who tells of damage has read the one before it, and is late. */
+    /**
+     * Whether the log is the still empty replacement of one that was set aside. A report of damage then refers to the
+     * old log.
+     */
     boolean hasJustBegunAnew() {
         boolean isEmpty = replica.state().logEndOffset() == replica.state().logStartOffset();
         return isEmpty && replica.context.logs().isSetAside(replica.partition, replica.assignment.topicId());
     }
 
-    /** In one that cannot, which was told already. @param what is wrong, and where */
+    /**
+     * Handles damage that has taken the log offline, which has been announced already.
+     *
+     * @param what describes the damage and its location
+     */
     void found(String what) {
         begin(what, DamagedReplica.EVERYWHERE);
     }
@@ -76,7 +86,7 @@ final class SelfRepair {
         goOn();
     }
 
-    /** To be called now and then, and after each decision that a closed log does not hear of otherwise. */
+    /** Continues the repair. Call it periodically, and after each assignment that arrives while the log is closed. */
     void goOn() {
         Assign assigned = replica.assignment.latest();
         if (damage == null || assigned == null || SteadyTime.millis() < notBeforeMillis) return;
@@ -146,19 +156,22 @@ final class SelfRepair {
         damage = what;
     }
 
-    /** Only where that is set aside now, and not a copy of it that was damaged, too. */
+    /** Remembers the log end offset, unless the log is itself a damaged copy of one that is already set aside. */
     private void noteWhatThereWas() {
         if (replica.context.logs().isSetAside(replica.partition, replica.assignment.topicId())) return;
         formerEnd =
                 replica.log.opening() == 0 ? Long.MAX_VALUE : replica.state().logEndOffset();
     }
 
-    /** The log is gone, or another. */
+    /** The log was deleted or replaced. */
     void forget() {
         damage = null;
     }
 
-    /** A decision was taken over by an open log: once it is in sync, it has all that was set aside. */
+    /**
+     * An open log has applied an assignment. Once the replica is in sync, the log that was set aside is no longer
+     * needed.
+     */
     void decided(PartitionImage image) {
         ReplicaLogs logs = replica.context.logs();
         int self = replica.context.nodeId();
@@ -173,7 +186,7 @@ final class SelfRepair {
         begunMillis = -1;
     }
 
-    /** Elected though it was not in sync, where the topic allows that: nobody else may have what it had. */
+    /** After an unclean election of this replica, the old log may hold the only copy of some records. */
     private void keepSetAside() {
         try {
             Path where = replica.context.logs().keepSetAside(replica.partition, replica.assignment.topicId());
@@ -186,7 +199,7 @@ final class SelfRepair {
         }
     }
 
-    /** The copy needs the space. Two others have everything then. */
+    /** Deletes the old log to make space for the copy, if at least two other replicas are in sync. */
     void diskIsFull() {
         boolean othersHaveAll = replica.state().inSyncReplicas().size() > 1
                 && !replica.state().inSyncReplicas().contains(replica.context.nodeId());

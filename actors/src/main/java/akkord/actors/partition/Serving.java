@@ -27,11 +27,11 @@ import akkord.protocol.partition.PartitionCommand.ReportDamage;
 import java.io.IOException;
 
 /**
- * The log is open; the replica leads, or follows, as the core says. Previous: {@link Opening}. Next:
- * {@link Offline}, {@link Closing}.
+ * The log is open, and the replica leads or follows as the core decides. Previous: {@link Opening}. Next: {@link
+ * Offline}, {@link Closing}.
  *
- * <p>What producers send goes through the {@link AppendIntake}, what a leader sends through the {@link Follower}, what the
- * log needs besides through its {@link LogUpkeep}; decisions of the controller are followed here.
+ * <p>{@link AppendIntake} handles producers' appends, {@link Follower} the leader's records, and {@link LogUpkeep}
+ * maintenance. This class applies the controller's assignments.
  */
 final class Serving extends Phase {
 
@@ -99,7 +99,7 @@ final class Serving extends Phase {
         return write();
     }
 
-    /** What was collected is in the log then. @return another phase if the log was found to be damaged */
+    /** Writes the queued appends. Returns another phase if the log turns out to be damaged. */
     private Behavior<Object> write() {
         try {
             appends.write();
@@ -160,7 +160,7 @@ final class Serving extends Phase {
         return asksForLess || replica.assignment.isNews(assign) ? take(assign) : this;
     }
 
-    /** A yes is a decision of the controller like any other, only sooner here than in the metadata. */
+    /** An accepted proposal is applied like an assignment, before it arrives with the metadata. */
     @Override
     Behavior<Object> onIsrAnswered(OwnMessage.IsrAnswered answered) {
         IsrChanged outcome = answered.outcome();
@@ -175,7 +175,7 @@ final class Serving extends Phase {
         return this;
     }
 
-    /** Of an opening before, it knows nothing of what was lost since. */
+    /** Ignores a response for an earlier opening of the log, which does not cover later losses. */
     @Override
     Behavior<Object> onReturnAnswered(OwnMessage.ReturnAnswered answered) {
         if (replica.log.isOpening(answered.opening())) replica.step(new ReplicaEvent.ReturnAnswered(answered.image()));
@@ -202,7 +202,7 @@ final class Serving extends Phase {
         return next;
     }
 
-    /** Takes over the role and the settings, the topic's own and the node's defaults. */
+    /** Applies the role, the topic's settings and the node's defaults. */
     private void follow(Assign assign) {
         settings = TopicConfigSchema.resolve(
                 assign.config(), replica.context.brokerSettings().now());
@@ -248,7 +248,7 @@ final class Serving extends Phase {
         return this;
     }
 
-    /** What was collected goes to the log where it is: whoever waits for it waits no longer than for the copy's end. */
+    /** Writes the queued appends to the old folder before the move continues. */
     @Override
     Behavior<Object> onLogCopied(OwnMessage.LogCopied copied) {
         if (!replica.log.isOpening(copied.opening())) return this;
@@ -278,7 +278,7 @@ final class Serving extends Phase {
         return lifecycle.repair.hasJustBegunAnew() ? this : Offline.damaged(lifecycle, damage.message());
     }
 
-    /** The rest can be read, and written: it serves on until others do. */
+    /** The rest of the log is usable, so the replica keeps serving until another can take over. */
     @Override
     Behavior<Object> onReportBadBatch(ReportBadBatch bad) {
         lifecycle.repair.found(bad);
@@ -297,7 +297,7 @@ final class Serving extends Phase {
         return this;
     }
 
-    /** What was taken on is written before the log closes, and its producers are answered by that. */
+    /** Writes the queued appends first; closing the log then answers their producers. */
     @Override
     Behavior<Object> onClose(Close close) {
         write();

@@ -27,9 +27,9 @@ import akkord.protocol.partition.PartitionCommand.TransactionEnded;
 import java.util.List;
 
 /**
- * Answers what a replica's actor can answer no more: commands that were still in its mailbox when it ended, or
- * came later. Costs nothing on the way of those that arrive. When the whole actor system ends, nobody is left to
- * do this: the doors have drained before, and have deadlines.
+ * Answers the commands that were left in the mailbox of a stopped replica, or were sent to it later. It subscribes to
+ * dead letters, so normal delivery costs nothing extra. It does not run once the actor system terminates; the doors
+ * have drained by then, and have timeouts.
  */
 final class StrayCommands extends AbstractBehavior<DeadLetter> {
 
@@ -58,7 +58,7 @@ final class StrayCommands extends AbstractBehavior<DeadLetter> {
         return this;
     }
 
-    /** Whoever waits for an answer to {@code command} gets one, and the memory that it holds is given back. */
+    /** Answers {@code command} if it expects a response, and releases its memory. */
     static void answer(Object command) {
         if (command instanceof Append append) refuse(new PendingAppend(append));
         else if (command instanceof AwaitRecords await) await.fetch().complete();
@@ -71,7 +71,7 @@ final class StrayCommands extends AbstractBehavior<DeadLetter> {
         else if (command instanceof EndTransaction end) Replies.send(end.replyTo(), new TransactionEnded(GONE));
         else if (command instanceof DescribeProducers describe)
             Replies.send(describe.replyTo(), new ProducersResult(List.of(), GONE));
-        // Who wants files deleted must not hear that they are: nobody has.
+        // A request to delete the files gets no response, because they were not deleted.
         else if (command instanceof Close close && !close.deleteFiles()) Replies.send(close.replyTo(), Closed.CLOSED);
     }
 

@@ -7,8 +7,8 @@ import akkord.actors.partition.append.PreparationQueue;
 import akkord.protocol.domain.Refusal;
 
 /**
- * The appends a replica has taken on and not written yet: those that can be written, those that must be prepared first, or wait
- * behind such, and those whose producer has yet to join its transaction.
+ * The appends that a replica has accepted but not written: those ready to write, those in the preparation queue, and
+ * those waiting for a transaction coordinator.
  */
 final class UnwrittenAppends {
 
@@ -22,7 +22,7 @@ final class UnwrittenAppends {
         this.joining = new JoiningProducers(bounds.preparationsMax());
     }
 
-    /** In the order they came in: producers hear of it in the order they sent. */
+    /** Refuses in order of arrival, so that producers get responses in the order of their requests. */
     void refuseAll(Refusal why) {
         for (PendingAppend append : ready.take()) {
             append.refuse(why);

@@ -4,7 +4,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 
-/** Wakes a replica for whoever waits in it with a deadline: one timer at most stands for all of them. */
+/** A single timer for the earliest of a replica's deadlines. */
 final class WakeTimer {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -16,7 +16,7 @@ final class WakeTimer {
         this.actor = actor;
     }
 
-    /** It is to wake the replica then, or sooner. */
+    /** Wakes the replica no later than {@code atMillis}. */
     void wakeAt(long atMillis) {
         if (atMillis >= dueAtMillis) return;
         dueAtMillis = atMillis;
@@ -24,7 +24,7 @@ final class WakeTimer {
         actor.scheduleOnce(delay, actor.getSelf(), OwnMessage.Wake.WAKE);
     }
 
-    /** It has woken the replica, or was not heard because the log was closed. */
+    /** Call after the timer has fired, or when its message may have been ignored because the log was closed. */
     void reset() {
         dueAtMillis = NEVER;
     }

@@ -25,12 +25,12 @@ public final class AppendQueue {
         return waiting.isEmpty();
     }
 
-    /** So many or so large that they are to be written without waiting for more. */
+    /** Whether the limit on number or bytes is reached, so the appends must be written now. */
     public boolean isFull() {
         return waiting.size() >= appendsMax || bytes >= bytesMax;
     }
 
-    /** All of them; the queue is empty then. */
+    /** Removes and returns all appends. */
     public List<PendingAppend> take() {
         List<PendingAppend> taken = waiting;
         waiting = new ArrayList<>();

@@ -11,14 +11,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends that would begin a transaction here. Each waits for the word of its producer's coordinator, and what the same producer
- * sends meanwhile waits behind it; nobody else does. Only touched by the actor.
+ * Appends that would begin a transaction on this partition, waiting for their coordinator's response. Later appends of
+ * the same producer wait behind them; other producers do not. Only used on the actor.
  */
 public final class JoiningProducers {
 
     private record Producer(long id, short epoch) {}
 
-    /** What one coordinator is asked, once for all that wait for it. */
+    /** One request to a coordinator, shared by all appends that wait for it. */
     public static final class Question {
 
         private final Producer producer;
@@ -47,7 +47,7 @@ public final class JoiningProducers {
     private final Map<Producer, Question> asked = new LinkedHashMap<>();
     private int waiting;
 
-    /** @param waitingMax so many appends may wait */
+    /** @param waitingMax the maximum number of waiting appends */
     public JoiningProducers(int waitingMax) {
         this.waitingMax = waitingMax;
     }
@@ -56,12 +56,12 @@ public final class JoiningProducers {
         return waiting >= waitingMax;
     }
 
-    /** Whether there is something that {@code append} must not overtake. */
+    /** Whether earlier appends of the same producer and epoch are waiting. */
     public boolean isBehind(PendingAppend append) {
         return !asked.isEmpty() && asked.containsKey(producer(append));
     }
 
-    /** Returns what is to be asked now; null: it has been. */
+    /** Returns the request to send, or null if one is already pending for this producer. */
     @Nullable
     public Question add(PendingAppend append, TransactionalProducer transactional) {
         Producer producer = producer(append);
@@ -78,7 +78,7 @@ public final class JoiningProducers {
         return new Producer(append.producerId(), append.producerEpoch());
     }
 
-    /** Takes out all that have waited for this answer; none if it is not awaited any more. */
+    /** Removes and returns the appends that waited for this request; none if it is no longer pending. */
     public List<PendingAppend> answered(Question question) {
         if (!asked.remove(question.producer, question)) return List.of();
         waiting -= question.waiting.size();
@@ -86,8 +86,9 @@ public final class JoiningProducers {
     }
 
     /**
-     * A marker was written: takes out what belonged to the transaction that it ends. What joins by being written is of the next
-     * one if it has the marker's epoch, and may come before the marker does; else a producer hears of the end first.
+     * Removes and returns the appends of the transaction that {@code marker} has ended. If the producer adds partitions
+     * implicitly, appends with the marker's epoch belong to the next transaction and stay: they may arrive before the
+     * marker. Other producers begin the next transaction only after the end is confirmed.
      */
     public List<PendingAppend> ended(TransactionMarker marker) {
         if (asked.isEmpty()) return List.of();

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One produce on its way through the replica. However that way ends, its producer is answered once and its
- * memory given back once: both are remembered here, so that whoever cleans up need not know how far it came. Each
- * refusal is noted, so that nothing of the same producer is written behind what it has to send again.
+ * One append while the replica processes it. It guarantees that the producer is answered once and the memory is
+ * released once, so cleanup code need not know how far it got. Each refusal is recorded, so that the producer's later
+ * batches are not written before its retry.
  */
 public final class PendingAppend implements Reply<AppendResult> {
 
@@ -45,12 +45,15 @@ public final class PendingAppend implements Reply<AppendResult> {
     private boolean released;
     private TopicTraffic traffic = TopicTraffic.UNREPORTED;
 
-    /** One that comes where nothing is written. */
+    /** For an append that will only be refused. */
     public PendingAppend(Append append) {
         this(append, null);
     }
 
-    /** Reads who has sent it at once: its memory may be gone when it is refused. What has no header is refused, too. */
+    /**
+     * Reads the producer fields at once, because the buffer may be released before the append is refused. Tolerates a
+     * missing header; such an append is refused later.
+     */
     public PendingAppend(Append append, @Nullable ProducerOrder order) {
         this.append = append;
         this.order = order;
@@ -70,7 +73,7 @@ public final class PendingAppend implements Reply<AppendResult> {
         return producerId;
     }
 
-    /** Counts it now, and again if it is refused. */
+    /** Counts the append in the topic's metrics, and later its failure. */
     public PendingAppend countedIn(TopicTraffic ofTopic) {
         traffic = ofTopic;
         traffic.add(TopicTraffic.Count.PRODUCES, 1);
@@ -81,7 +84,7 @@ public final class PendingAppend implements Reply<AppendResult> {
         return producerEpoch;
     }
 
-    /** Who writes in a transaction; null of what is written outside of any. */
+    /** The transactional producer; null if the request named none. */
     @Nullable
     public TransactionalProducer transactional() {
         return append.transaction();
@@ -92,12 +95,12 @@ public final class PendingAppend implements Reply<AppendResult> {
         return inTransaction;
     }
 
-    /** Its coordinator says that it may begin this one here. */
+    /** The coordinator has added this partition to transaction {@code number}. */
     public void joined(int number) {
         transaction = number;
     }
 
-    /** Run beside the actor, which touches nothing of this meanwhile but the answer. */
+    /** Runs off the actor's thread. Meanwhile the actor may only send the response. */
     Preparation.Outcome prepare(Preparation preparation, long nowMillis) {
         try {
             return preparation.run(bytes, nowMillis);
@@ -110,7 +113,7 @@ public final class PendingAppend implements Reply<AppendResult> {
         }
     }
 
-    /** These instead of those that came, which were given back. */
+    /** Replaces the original batches, which have been released. */
     public void prepared(ByteBuffer batches) {
         bytes = batches;
     }
@@ -119,7 +122,7 @@ public final class PendingAppend implements Reply<AppendResult> {
         return append.acks();
     }
 
-    /** Judged by what the log knows of its producer, and counted if it fits. */
+    /** Checks the batches against the log's producer state, and stages them there if they are valid. */
     public ProducerVerdict judge(ProducerTable producers, int leaderEpoch, long nowMillis) {
         if (order == null) throw new IllegalStateException("nothing is written here");
         return order.judge(producers, bytes, transaction, append.connection(), leaderEpoch, nowMillis);
@@ -148,7 +151,7 @@ public final class PendingAppend implements Reply<AppendResult> {
         try {
             append.replyTo().send(answer);
         } catch (RuntimeException broken) {
-            // a producer's mistake must not become its neighbours'
+            // An exception in one producer's callback must not affect other producers.
             LOG.error("the answer to an append could not be delivered", broken);
         }
     }
@@ -157,7 +160,7 @@ public final class PendingAppend implements Reply<AppendResult> {
         send(new NotAppended(why));
     }
 
-    /** By what is known of its transaction. */
+    /** Refuses with the error code mapped for a transactional producer. */
     public void refuseInTransaction(Refusal why) {
         TransactionalProducer producer = append.transaction();
         refuse(producer == null ? why : TransactionRefusals.of(why, producer.joins()));
@@ -167,7 +170,7 @@ public final class PendingAppend implements Reply<AppendResult> {
         send(new NotAppended(why, records));
     }
 
-    /** Refused by accident, not by a rule. */
+    /** Refuses because of an unexpected exception. */
     public void fail(Throwable cause) {
         refuse(new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "the append failed: " + cause));
     }

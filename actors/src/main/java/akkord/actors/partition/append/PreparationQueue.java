@@ -10,20 +10,20 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends that cannot be written as they came, and those that came behind them: one at a time is prepared beside
- * the partition's thread, and all leave in the order they came in. Empty on a topic whose batches are kept as they
- * are. Only touched by the actor, but for the work itself.
+ * Appends that need preparation, and those that arrived after them. One at a time is prepared off the partition's
+ * thread, and all leave in order of arrival. Empty for a topic whose batches are stored as received. Only used on the
+ * actor, except for the preparation itself.
  */
 public final class PreparationQueue {
 
-    /** An append that waits. @param preparation null if it only waits for those before it */
+    /** @param preparation null if the append only waits for earlier ones */
     private record Place(PendingAppend append, @Nullable Preparation preparation) {}
 
     private final int placesMax;
     private final Deque<Place> waiting = new ArrayDeque<>();
     private @Nullable PendingAppend underWay;
 
-    /** @param placesMax so many may wait */
+    /** @param placesMax the maximum number of waiting appends */
     public PreparationQueue(int placesMax) {
         this.placesMax = placesMax;
     }
@@ -40,14 +40,17 @@ public final class PreparationQueue {
         waiting.add(new Place(append, preparation));
     }
 
-    /** Whether this is the one that was being prepared, and is still wanted. It is not any more from here on. */
+    /**
+     * Ends the running preparation. Returns false if it was not for {@code append}, which has then been refused
+     * already.
+     */
     public boolean isBack(PendingAppend append) {
         if (underWay != append) return false;
         underWay = null;
         return true;
     }
 
-    /** The next one, if it waits for nothing any more. */
+    /** Removes and returns the first append if it needs no preparation and none is running; otherwise null. */
     @Nullable
     public PendingAppend takeReady() {
         Place next = waiting.peek();
@@ -56,9 +59,9 @@ public final class PreparationQueue {
     }
 
     /**
-     * Has the next one prepared, unless one is already.
+     * Starts preparing the next append, unless a preparation is running.
      *
-     * @param workers where that is done @param done told of it there
+     * @param done called with the outcome on a thread of {@code workers}
      */
     public void prepareNext(Executor workers, long nowMillis, BiConsumer<PendingAppend, Preparation.Outcome> done) {
         Place next = waiting.peek();
@@ -76,7 +79,7 @@ public final class PreparationQueue {
         }
     }
 
-    /** The one that is being prepared gives its bytes back by itself. */
+    /** The append being prepared releases its own memory when the preparation ends. */
     public void refuseAll(Refusal why) {
         if (underWay != null) underWay.refuse(why);
         underWay = null;

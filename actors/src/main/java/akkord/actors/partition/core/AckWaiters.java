@@ -15,7 +15,7 @@ final class AckWaiters {
 
     private final Deque<WrittenAppend> waiting = new ArrayDeque<>();
 
-    /** Sent again while the first is not acknowledged yet: few, and in no order. */
+    /** Retries whose original may not be acknowledged yet. Few, and unordered. */
     private final List<WrittenAppend> repeated = new ArrayList<>();
 
     /** A lower bound of all deadlines: exact after {@link #expire}, and never later than the true one. */
@@ -29,13 +29,13 @@ final class AckWaiters {
         earliestDeadlineMillis = Math.min(earliestDeadlineMillis, append.deadlineMillis());
     }
 
-    /** One whose records were written before, anywhere. */
+    /** Adds a retry, whose records may be at any offset of the log. */
     void addRepeated(WrittenAppend append) {
         repeated.add(append);
         earliestDeadlineMillis = Math.min(earliestDeadlineMillis, append.deadlineMillis());
     }
 
-    /** Takes out all whose records lie below {@code offset}. */
+    /** Removes and answers the appends whose records are all below {@code offset}. */
     void takeBelow(long offset, Function<WrittenAppend, ReplicaEffect> answer, List<ReplicaEffect> effects) {
         WrittenAppend first = waiting.peekFirst();
         while (first != null && first.endOffset() <= offset) {
@@ -56,7 +56,7 @@ final class AckWaiters {
         }
     }
 
-    /** Takes out all whose deadline has come; they keep their places in the log. */
+    /** Refuses the appends whose deadline has passed. Their records stay in the log. */
     void expire(long nowMillis, Refusal why, List<ReplicaEffect> effects) {
         if (nowMillis < earliestDeadlineMillis) return;
         earliestDeadlineMillis = Long.MAX_VALUE;

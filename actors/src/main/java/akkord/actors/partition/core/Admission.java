@@ -10,10 +10,10 @@ public sealed interface Admission {
     /** @param records in all its batches together, one offset each */
     record Admitted(long records) implements Admission {}
 
-    /** Not as they are: {@link Preparation} has to decompress some, to look into them or to change their codec. */
+    /** The batches must go through {@link Preparation} first, to check their records or change their codec. */
     record ToPrepare() implements Admission {}
 
-    /** @param records the ones to blame, where it is single records */
+    /** @param records the invalid records, if the error concerns single records */
     record Refused(Refusal why, List<RecordFault> records) implements Admission {
 
         public Refused(Refusal why) {

@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges what a client wants to have appended, by the headers and checksums of its batches: nothing is
- * decompressed, and records are looked at only for a reason (see {@link RecordRules}). What passes can be stored
- * as it is; {@link #assign} then writes what only the leader knows into the same bytes. What the topic wants in
- * another codec, and compressed batches whose records have to be looked at, go through {@link Preparation} first.
+ * Validates a client's batches by their headers and checksums. It decompresses nothing, and reads records only if
+ * {@link RecordRules} requires it. Valid batches are stored as they are, after {@link #assign} has written the leader's
+ * fields into them. Batches that need another codec, and compressed batches whose records must be checked, go through
+ * {@link Preparation} first.
  */
 public final class BatchAdmission {
 
@@ -24,7 +24,7 @@ public final class BatchAdmission {
     private final RecordRules rules;
     private final Preparation preparation;
 
-    /** @param decompressedBytesMax of one batch that has to be decompressed */
+    /** @param decompressedBytesMax the limit for one batch after decompression */
     public BatchAdmission(TopicPartition partition, TopicSettings settings, int decompressedBytesMax) {
         this.partition = partition;
         this.settings = settings;
@@ -32,12 +32,12 @@ public final class BatchAdmission {
         this.preparation = new Preparation(partition, settings, decompressedBytesMax);
     }
 
-    /** What must be done with what is {@link Admission.ToPrepare}. */
+    /** Processes the batches for which the check returned {@link Admission.ToPrepare}. */
     public Preparation preparation() {
         return preparation;
     }
 
-    /** One produce, from position to limit; neither is moved and no byte is changed. */
+    /** Checks the batches of one append, from position to limit, without changing the buffer. */
     public Admission check(ByteBuffer bytes, long nowMillis) {
         Admission verdict = checkPrepared(bytes, nowMillis);
         if (!(verdict instanceof Admission.Admitted)) return verdict;
@@ -46,7 +46,7 @@ public final class BatchAdmission {
         return verdict;
     }
 
-    /** As {@link #check}, of what {@link Preparation} has made. */
+    /** Like {@link #check}, for the output of {@link Preparation}. */
     public Admission checkPrepared(ByteBuffer bytes, long nowMillis) {
         if (!bytes.hasRemaining()) return refused(ErrorCode.INVALID_RECORD, "there is no record batch in it");
         long records = 0;
@@ -61,7 +61,7 @@ public final class BatchAdmission {
             records += RecordBatch.recordCount(bytes, at);
             at += RecordBatch.sizeInBytes(bytes, at);
         }
-        // last, because a single batch that is too large has a better answer
+        // Checked last, because a single oversized batch has a more specific error.
         if (bytes.remaining() > settings.segmentBytes()) return refusedList(bytes.remaining());
         return new Admission.Admitted(records);
     }
@@ -86,7 +86,7 @@ public final class BatchAdmission {
         return offset;
     }
 
-    /** What is compressed got it when it was prepared. */
+    /** Sets the max timestamp of an uncompressed batch. A compressed batch got it during preparation. */
     private static void addLatest(ByteBuffer bytes, int at) {
         int end = at + RecordBatch.sizeInBytes(bytes, at);
         if (RecordBatch.compressionCodec(bytes, at) == 0)
@@ -98,7 +98,7 @@ public final class BatchAdmission {
         return stampsAppendTime() ? nowMillis : -1;
     }
 
-    /** What must hold before any other field may be believed. */
+    /** Checks size, format and checksum. No other field can be trusted before that. */
     private @Nullable Refusal checkFrame(ByteBuffer bytes, int at) {
         int left = bytes.limit() - at;
         if (left < RecordBatch.HEADER_BYTES) return corrupt("a record batch is cut off after " + left + " bytes");
@@ -145,7 +145,7 @@ public final class BatchAdmission {
         return null;
     }
 
-    /** All batches are of one transaction, or none is of any. */
+    /** Either all batches belong to the same transaction, or none is transactional. */
     private @Nullable Refusal checkTransaction(ByteBuffer bytes, int at) {
         int first = bytes.position();
         if (RecordBatch.isTransactional(bytes, at) != RecordBatch.isTransactional(bytes, first))
@@ -172,7 +172,7 @@ public final class BatchAdmission {
                 "the batch claims the broker's time of appending; only the broker may set that");
     }
 
-    /** Those of a compressed batch are looked at when they are decompressed, if they have to be. */
+    /** Checks the records of an uncompressed batch. {@link Preparation} checks compressed ones. */
     private Admission.@Nullable Refused checkRecords(ByteBuffer bytes, int at, long nowMillis) {
         if (RecordBatch.compressionCodec(bytes, at) != 0 || !rules.lookAtRecords(bytes, at, nowMillis)) return null;
         int end = at + RecordBatch.sizeInBytes(bytes, at);

@@ -7,26 +7,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica whose log holds what was never written. It asks the controller to be done without, and is copied anew once
- * another replica leads that has everything. It may be the only one with what others lack: as long as nobody can take its
- * place it stays what it is, and whoever leads with a damaged log leads on.
+ * The state of a replica whose log is corrupt. It asks the controller to remove it from the in-sync replicas, and is
+ * copied again once another replica with all records leads. While no replica can replace it, it keeps its role, even as
+ * leader, because it may have the only copy of some records.
  *
- * <p>While it waits for the answer it follows nobody: what a leader sees it fetch could bring it back among the in-sync
- * replicas, and the answer would then let it throw away what others count on.
+ * <p>It does not fetch while it waits for the response. A fetch could bring it back into the in-sync replicas, and the
+ * response would then let it discard records that others rely on.
  */
 public final class DamagedReplica {
 
-    /** In place of an offset. */
+    /** Used as the offset when the whole log is unusable. */
     public static final long EVERYWHERE = -1;
 
-    /** So many times the pause between proposals lies between two questions whose answer would be the same. */
+    /** The pause before an unchanged report is repeated, as a multiple of the retry interval of proposals. */
     private static final int PAUSES = 10;
 
     private final int nodeId;
     private final long pauseMillis;
     private final ReplicationRules rules;
 
-    /** The latest that is known of the partition, also while the log is closed; null while nothing is known to be wrong. */
+    /** The latest known state of the partition, kept even while the log is closed; null if no damage is known. */
     private @Nullable PartitionImage known;
 
     private long offset;
@@ -35,7 +35,7 @@ public final class DamagedReplica {
     private boolean dispensable;
     private long notBeforeMillis = Long.MIN_VALUE;
 
-    /** What was asked about last is not asked again at once. */
+    /** The partition epoch of the last report. Within that epoch the report is repeated only after a pause. */
     private int askedAboutEpoch = -1;
 
     DamagedReplica(int nodeId, ReplicaTimes times, ReplicationRules rules) {
@@ -49,28 +49,31 @@ public final class DamagedReplica {
         known = known == null ? found.known() : latest(known, found.known());
     }
 
-    /** Whether something is wrong, as far as is known. */
+    /** Whether any damage is known. */
     public boolean isFound() {
         return known != null;
     }
 
-    /** Deleted records, and those that were cut, need no mending: the rest may be all that is left of others' records. */
+    /**
+     * Forgets damage in records that were deleted or truncated. The rest of the log may be the only copy of some
+     * records.
+     */
     private void forgetWhatIsGone(ReplicaState state) {
         boolean isGone = offset < state.logStartOffset() || offset >= state.logEndOffset();
         if (offset != EVERYWHERE && state.role() != Role.OFFLINE && isGone) known = null;
     }
 
-    /** Whether it follows as the controller says, like any other. */
+    /** False while the replica waits for the controller's response or is about to be copied again. */
     boolean mayFollow() {
         return rules.mayFollowWhileItAsks() || !(awaitsAnswer || dispensable);
     }
 
-    /** Nobody needs what it has: its log may be copied anew. */
+    /** Whether the log may be discarded and copied again. */
     public boolean isDispensable() {
         return dispensable;
     }
 
-    /** @param heirs whether this one leads and hears a replica that is eligible */
+    /** @param heirs whether this replica leads and an eligible leader replica is fetching from it */
     void report(ReplicaState state, boolean heirs, long nowMillis, List<ReplicaEffect> effects) {
         if (known == null || awaitsAnswer || dispensable) return;
         forgetWhatIsGone(state);
@@ -86,9 +89,10 @@ public final class DamagedReplica {
     }
 
     /**
-     * Of one that still serves. Where a further replica is away just now, producers would have to wait for the copy if this one
-     * left the others with too few; but another one can lead. Who is eligible may be up and have no log that it can open, which the
-     * controller does not know: nobody would serve then.
+     * Whether a replica that still serves can leave the in-sync replicas. A follower stays if another replica is out of
+     * sync and too few would remain, since producers would have to wait for the copy. A leader leaves if another
+     * in-sync replica can lead. The last in-sync replica leaves only if an eligible replica is fetching: the controller
+     * cannot tell whether that replica can open its log.
      */
     private boolean canBeSpared(PartitionImage image, ReplicaState state, boolean heirs) {
         List<Integer> inSync = image.inSyncReplicas();
@@ -97,7 +101,7 @@ public final class DamagedReplica {
         return state.leads() || inSync.size() == image.replicas().size() || inSync.size() > state.leastInSync();
     }
 
-    /** @param decided the latest that is known with the answer; null: there was none */
+    /** @param decided the latest known state of the partition, including the response; null if there was no response */
     void answered(@Nullable PartitionImage decided, ReplicaState state, long nowMillis) {
         if (!awaitsAnswer) return;
         awaitsAnswer = false;
@@ -108,7 +112,7 @@ public final class DamagedReplica {
         dispensable = rules.mayBeCopiedAnew(decided, nodeId, askedInEpoch);
     }
 
-    /** It may be due to ask from then on. */
+    /** When the next report may be due. */
     long wakeAtMillis(long nowMillis) {
         boolean waits = known != null && !awaitsAnswer && !dispensable && notBeforeMillis > nowMillis;
         return waits ? notBeforeMillis : Long.MAX_VALUE;

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Those who have had records deleted and wait until they are gone on every replica that follows: few, in no order. */
+/** Requests to delete records that wait until every active follower has deleted them. Few, and unordered. */
 final class DeletionWaiters {
 
     private final List<ReplicaEvent.RecordsDeleted> waiting = new ArrayList<>(0);

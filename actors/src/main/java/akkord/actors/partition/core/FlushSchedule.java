@@ -1,8 +1,8 @@
 package akkord.actors.partition.core;
 
 /**
- * When a log is forced to the disk though nobody waits for that: a topic's {@code flush.messages} and
- * {@code flush.ms}. Counts what was written since the last force was begun.
+ * Schedules the flushes required by a topic's {@code flush.messages} and {@code flush.ms}. Counts the records written
+ * since the last flush began.
  */
 final class FlushSchedule {
 
@@ -13,13 +13,16 @@ final class FlushSchedule {
     private long forcedOffset;
     private long unforcedSinceMillis = NEVER;
 
-    /** @param messages at most so many records @param millis at most so old; {@link Long#MAX_VALUE}: no limit */
+    /**
+     * @param messages the number of unflushed records that triggers a flush
+     * @param millis the age of unflushed records that triggers a flush; {@link Long#MAX_VALUE} for no limit
+     */
     void set(long messages, long millis) {
         this.messages = messages;
         this.millis = millis;
     }
 
-    /** A log was opened: what is behind {@code flushedOffset} counts from now on. */
+    /** A log was opened. Records from {@code flushedOffset} on count as unflushed. */
     void opened(long flushedOffset) {
         forcedOffset = flushedOffset;
         unforcedSinceMillis = NEVER;
@@ -29,7 +32,7 @@ final class FlushSchedule {
         unforcedSinceMillis = Math.min(unforcedSinceMillis, nowMillis);
     }
 
-    /** A force of everything below {@code upToOffset} begins: what is written from here on is for the next one. */
+    /** A flush up to {@code upToOffset} has begun. Later writes count for the next one. */
     void begun(long upToOffset) {
         forcedOffset = upToOffset;
         unforcedSinceMillis = NEVER;
@@ -39,7 +42,7 @@ final class FlushSchedule {
         return logEndOffset - forcedOffset >= messages || nowMillis >= dueAtMillis();
     }
 
-    /** {@link Long#MAX_VALUE} while nothing is to be forced by age. */
+    /** {@link Long#MAX_VALUE} if no flush is scheduled by age. */
     long dueAtMillis() {
         boolean bounded = unforcedSinceMillis != NEVER && millis <= NEVER - unforcedSinceMillis;
         return bounded ? unforcedSinceMillis + millis : NEVER;

@@ -3,14 +3,15 @@ package akkord.actors.partition.core;
 import akkord.protocol.partition.FetchPosition;
 
 /**
- * What a leader knows of one follower in its leader epoch.
+ * A leader's record of one follower's progress in the current leader epoch.
  *
- * @param nodeEpoch of the follower's process, -1 before it has fetched
- * @param logEnd the follower holds everything below; -1 before it has fetched
- * @param logStart where its log begins; -1 before it has fetched, and while it cannot write
- * @param caughtUpMillis when it was last at the leader's end
- * @param fetchedMillis when it fetched last
- * @param leaderEndThen the leader's end when it fetched last: when it has reached that, it was caught up then
+ * @param nodeEpoch of the follower's process; -1 before its first fetch
+ * @param logEnd the follower's log end offset; -1 before its first fetch
+ * @param logStart the follower's log start offset; -1 before its first fetch, and while it cannot write
+ * @param caughtUpMillis when it was last at the leader's log end
+ * @param fetchedMillis the time of its last fetch
+ * @param leaderEndThen the leader's log end offset at that fetch; on reaching it, the follower counts as caught up at
+ *     that time
  */
 record FollowerProgress(
         long nodeEpoch, long logEnd, long logStart, long caughtUpMillis, long fetchedMillis, long leaderEndThen) {
@@ -23,12 +24,12 @@ record FollowerProgress(
         return logEnd >= 0;
     }
 
-    /** Else it says nothing of where its log begins, and may not join. */
+    /** A follower that cannot write reports no log start offset, and may not join the in-sync replicas. */
     boolean canWrite() {
         return logStart != FetchPosition.CANNOT_WRITE;
     }
 
-    /** A fetch of another process of that node begins anew; one that was overtaken by a later one is of no use. */
+    /** A fetch from a newer process of the node replaces the progress. An outdated fetch is ignored. */
     FollowerProgress fetched(ReplicaEvent.FollowerFetched fetch, long leaderEnd, long nowMillis) {
         boolean sameProcess = fetch.nodeEpoch() == nodeEpoch;
         if (fetch.nodeEpoch() < nodeEpoch || (sameProcess && fetch.fetchOffset() < logEnd)) return this;
@@ -39,7 +40,7 @@ record FollowerProgress(
                 fetch.nodeEpoch(), fetch.fetchOffset(), fetch.logStartOffset(), caughtUp, nowMillis, leaderEnd);
     }
 
-    /** It is too far behind from this time on; never, while it is at the leader's end. */
+    /** The time from which the follower counts as lagging; never while it is at the leader's log end. */
     long lagsFromMillis(long leaderEnd, long lagMillisMax) {
         return logEnd >= leaderEnd ? Long.MAX_VALUE : caughtUpMillis + lagMillisMax;
     }

@@ -15,12 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's way along its leader's log: one fetch at a time, each from the end of the own log, whatever comes of
- * it is used only while it fits. The log is cut to what the leader's log begins with before anything is added.
+ * A follower's fetch loop: one fetch at a time, from its own log end offset. Responses to outdated fetches are ignored.
+ * The log is truncated to a prefix of the leader's before anything is appended.
  */
 final class FollowerState {
 
-    /** More would overflow, and the longest pause is reached long before. */
+    /** Prevents overflow of the backoff, which reaches its maximum much earlier. */
     private static final int DOUBLINGS_MAX = 30;
 
     private final int nodeId;
@@ -31,7 +31,10 @@ final class FollowerState {
     private @Nullable FetchPosition awaited;
     private boolean cutting;
 
-    /** What comes next is asked for when the log begins where it is to begin, which the leader waits to hear. */
+    /**
+     * The log start offset is being advanced. The next fetch waits for that, because it reports the new offset to the
+     * leader.
+     */
     private boolean advancing;
 
     private boolean canWrite = true;
@@ -57,7 +60,7 @@ final class FollowerState {
         return cutting;
     }
 
-    /** The log was opened, or is gone: what was under way belongs to the former. */
+    /** The log was opened or removed, so pending operations no longer apply. */
     void reset() {
         awaited = null;
         cutting = false;
@@ -66,7 +69,7 @@ final class FollowerState {
         notBeforeMillis = Long.MIN_VALUE;
     }
 
-    /** The controller's decision: a failure of the former leader says nothing of this one. */
+    /** Resets the backoff after an assignment, since the leader may have changed. */
     void assigned() {
         failures = 0;
         notBeforeMillis = Long.MIN_VALUE;
@@ -78,10 +81,10 @@ final class FollowerState {
     }
 
     /**
-     * Asks for what comes next, or for nothing any more, if that is not what is awaited already.
+     * Starts the next fetch or stops fetching. Does nothing if the right fetch is already pending.
      *
-     * @param mayFollow whatever the controller's decision
-     * @param compaction of this replica's log
+     * @param mayFollow false to stop fetching regardless of the assignment
+     * @param compaction the progress of this replica's log
      */
     void follow(
             ReplicaState state,
@@ -110,7 +113,9 @@ final class FollowerState {
         effects.add(new Follow(position));
     }
 
-    /** Not if it is no replica any more: its log will go, and should it become one again, no fetch of before may count. */
+    /**
+     * A removed replica stops fetching: its log will be deleted, and old fetches must not count if it is added again.
+     */
     private boolean follows(ReplicaState state) {
         return state.role() == Role.FOLLOWER
                 && state.image().hasLeader()
@@ -124,7 +129,7 @@ final class FollowerState {
         effects.add(new StopFollowing());
     }
 
-    /** The state after {@code replicated}, which was awaited. */
+    /** Returns the state after the response to the pending fetch. */
     ReplicaState replicated(Replicated replicated, ReplicaState state, List<ReplicaEffect> effects) {
         awaited = null;
         failures = 0;
@@ -157,7 +162,9 @@ final class FollowerState {
         effects.add(new RestartAt(start, "the leader's log begins at " + start));
     }
 
-    /** A leader that has not heard of its election yet will in a moment; so the first pauses are short. */
+    /**
+     * Backs off exponentially. The first pauses are short, because a new leader may just not know of its election yet.
+     */
     void failed(FetchPosition position, long nowMillis) {
         if (!awaits(position)) return;
         awaited = null;
@@ -166,7 +173,10 @@ final class FollowerState {
         notBeforeMillis = nowMillis + Math.max(1, Math.min(pauseMillis, times.followRetryMillisMax()));
     }
 
-    /** It follows all the same, for what the leader deletes may make room; but it must not be counted on. */
+    /**
+     * A follower that cannot write still fetches, since the leader's deletions may free space. Its fetches tell the
+     * leader not to rely on it.
+     */
     void canWrite(boolean now) {
         canWrite = now;
     }
@@ -180,7 +190,7 @@ final class FollowerState {
         cutting = false;
     }
 
-    /** A failed fetch may be tried again from then on. */
+    /** When a failed fetch may be retried. */
     long wakeAtMillis(long nowMillis) {
         return awaited == null && notBeforeMillis > nowMillis ? notBeforeMillis : Long.MAX_VALUE;
     }

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a leader keeps of one leader epoch: how far the followers are, and who is to be in sync. */
+/** A leader's state for one leader epoch: the followers' progress and the proposals of in-sync replicas. */
 final class LeaderState {
 
     private final int nodeId;
     private final ReplicaTimes times;
     private final ReplicationRules rules;
 
-    /** The log's end when the epoch began: below lies what predecessors have written. */
+    /** The log end offset when the epoch began. Records below it are from earlier epochs. */
     private final long epochStartOffset;
 
     private final Map<Integer, FollowerProgress> followers;
@@ -37,7 +37,7 @@ final class LeaderState {
         this.proposals = new UnsettledProposals(times.isrRetryMillis(), times.isrSettleMillis());
     }
 
-    /** An epoch begins for one that did not lead before. */
+    /** The state of a replica that has just become leader. */
     static LeaderState begin(
             int nodeId, ReplicaTimes times, ReplicationRules rules, ReplicaState state, long nowMillis) {
         return new LeaderState(nodeId, times, rules, state.logEndOffset(), new HashMap<>()).assigned(state, nowMillis);
@@ -50,7 +50,7 @@ final class LeaderState {
         return new LeaderState(nodeId, times, rules, state.logEndOffset(), anew).assigned(state, nowMillis);
     }
 
-    /** The controller has decided anew, in this epoch. */
+    /** Applies a new decision of the controller within this leader epoch. */
     LeaderState assigned(ReplicaState state, long nowMillis) {
         proposals.settled();
         List<Integer> replicas = state.image().replicas();
@@ -80,7 +80,10 @@ final class LeaderState {
         proposals.refused(refused.why(), nowMillis);
     }
 
-    /** One of them is not there any more, and would have all others refused again. Who is there fetches, and is known by that. */
+    /**
+     * One of the joining replicas is ineligible, and would get the next proposal refused too. Resets the progress of
+     * all of them; the live ones restore it with their next fetch.
+     */
     private void forgetWhoWouldJoin(ReplicaState state, long nowMillis) {
         for (int node : proposals.perhapsRecorded())
             if (!state.inSyncReplicas().contains(node))
@@ -91,7 +94,11 @@ final class LeaderState {
         if (unanswered.partitionEpoch() == state.partitionEpoch()) proposals.unanswered(nowMillis);
     }
 
-    /** Below there is nothing that a replica lacks which may be in sync. @param ownEnd what counts of the leader's log */
+    /**
+     * Returns the high watermark: every replica that may be in sync has all records below it.
+     *
+     * @param ownEnd the end of the durable part of the leader's log
+     */
     long committed(ReplicaState state, long ownEnd) {
         if (!rules.mayCommit(state)) return state.highWatermark();
         long onAll = ownEnd;
@@ -104,7 +111,10 @@ final class LeaderState {
         return rules.watermark(state.highWatermark(), onAll);
     }
 
-    /** Below it no replica has records which is in sync, or has fetched lately; who is away, or full, follows when it returns. */
+    /**
+     * The lowest log start offset of the replicas that are in sync or have fetched recently. Absent replicas and those
+     * with a full disk delete the records when they return.
+     */
     long lowWatermark(ReplicaState state, long nowMillis) {
         long low = state.logStartOffset();
         for (Map.Entry<Integer, FollowerProgress> entry : followers.entrySet()) {
@@ -115,7 +125,9 @@ final class LeaderState {
         return low;
     }
 
-    /** Whether one of {@code nodes} has fetched in this epoch, and lately, and can write: so its log is open. */
+    /**
+     * Whether one of {@code nodes} has fetched recently in this epoch and can write, which shows that its log is open.
+     */
     boolean hearsOneOf(List<Integer> nodes, long nowMillis) {
         return nodes.stream()
                 .map(followers::get)
@@ -126,7 +138,7 @@ final class LeaderState {
         return follower.isKnown() && follower.canWrite() && nowMillis - follower.fetchedMillis() < times.lagMillisMax();
     }
 
-    /** Asks for other in-sync replicas, if there is reason to and no answer is awaited. */
+    /** Proposes new in-sync replicas if that is needed and no proposal is pending. */
     void propose(ReplicaState state, long nowMillis, List<ReplicaEffect> effects) {
         if (!proposals.mayPropose(nowMillis)) return;
         Set<Integer> wanted = wanted(state, nowMillis);
@@ -158,7 +170,10 @@ final class LeaderState {
         return follower == null ? Long.MAX_VALUE : follower.lagsFromMillis(state.logEndOffset(), times.lagMillisMax());
     }
 
-    /** Nor may it hold what was deleted while it was away: as the next leader it would bring that back. */
+    /**
+     * A follower must also have deleted the records that the leader has deleted, or it would restore them as the next
+     * leader.
+     */
     private boolean mayJoin(int node, ReplicaState state) {
         FollowerProgress follower = followers.get(node);
         return follower != null
@@ -168,14 +183,14 @@ final class LeaderState {
                 && rules.mayJoin(follower.logEnd(), state.highWatermark(), epochStartOffset);
     }
 
-    /** Who is in sync already does not come back as another process without a new decision of the controller. */
+    /** An in-sync member needs no node epoch: its restart would cause a new decision of the controller. */
     private InSyncMember member(int node, ReplicaState state) {
         if (state.inSyncReplicas().contains(node)) return new InSyncMember(node, -1);
         FollowerProgress follower = followers.get(node);
         return new InSyncMember(node, follower == null ? -1 : follower.nodeEpoch());
     }
 
-    /** A follower may be too far behind, or a proposal due, from then on. */
+    /** When a follower may start to lag, or a proposal may be due. */
     long wakeAtMillis(ReplicaState state, long nowMillis) {
         long at = proposals.wakeAtMillis(nowMillis);
         if (!proposals.mayPropose(nowMillis)) return at;

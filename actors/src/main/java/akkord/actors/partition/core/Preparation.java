@@ -17,10 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must be done to batches that cannot be stored as they came: the records of compressed ones are judged,
- * and batches of another codec than the topic's {@code compression.type} are rewritten in that one. It costs
- * processor time, so it is run beside the partition's thread; any thread may run it, it changes no byte it is
- * given.
+ * Processes batches that cannot be stored as received: checks the records of compressed batches, and recompresses
+ * batches whose codec differs from the topic's {@code compression.type}. This is CPU-heavy, so it runs off the
+ * partition's thread. Thread-safe; it does not modify its input.
  */
 public final class Preparation {
 
@@ -38,13 +37,12 @@ public final class Preparation {
                 target == null ? null : new Recompression(target, settings.compressionLevel(), decompressedBytesMax);
     }
 
-    /** How it ended. */
     public sealed interface Outcome {
 
         /** The same records, from position to limit. */
         record Prepared(ByteBuffer batches) implements Outcome {}
 
-        /** @param records the ones to blame, where it is single records */
+        /** @param records the invalid records, if the error concerns single records */
         record Refused(Refusal why, List<RecordFault> records) implements Outcome {}
     }
 
@@ -54,7 +52,7 @@ public final class Preparation {
         return RecordBatch.compressionCodec(batches, at) != 0 && rules.lookAtRecords(batches, at, nowMillis);
     }
 
-    /** Whole, checked batches from position to limit. */
+    /** @param batches whole, validated batches from position to limit */
     public Outcome run(ByteBuffer batches, long nowMillis) {
         List<ByteBuffer> prepared = new ArrayList<>();
         try {
@@ -87,7 +85,7 @@ public final class Preparation {
                 : copy(batches.slice(at, RecordBatch.sizeInBytes(batches, at)));
     }
 
-    /** The bytes that came are given back when this is over. */
+    /** Needed because the request's buffer is released after preparation. */
     private static ByteBuffer copy(ByteBuffer batch) {
         return ByteBuffer.allocate(batch.remaining()).put(batch).flip();
     }

@@ -12,20 +12,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a topic asks of every single record: a key where it is compacted, a time within its bounds, a size.
- * Records are looked at only if the topic's settings or the batch's header give a reason to.
+ * A topic's rules for single records: a key if it is compacted, a timestamp within bounds, and a maximum size. Records
+ * are read only if the topic's settings or the batch header require it.
  */
 record RecordRules(TopicSettings settings) {
 
-    /** A batch may hold more records that are wrong; so many are named in its refusal. */
+    /** The maximum number of invalid records listed in a refusal. */
     private static final int FAULTS_MAX = 1000;
 
     private static final int FAULTS_IN_SENTENCE = 3;
 
-    /** Why a batch cannot be taken, and which of its records are to blame. */
+    /** Why a batch is refused, and which of its records are invalid. */
     record Verdict(ErrorCode code, String sentence, List<RecordFault> records) {}
 
-    /** Whether the header of the batch at {@code at} alone cannot tell that its records are in order. */
+    /** Whether the records of the batch at {@code at} must be read, because its header is not enough to validate it. */
     boolean lookAtRecords(ByteBuffer batches, int at, long nowMillis) {
         if (settings.cleanupPolicy().compacts()) return true;
         if (RecordBatch.compressionCodec(batches, at) != 0 && settings.maxDecompressedRecordBytes() < Integer.MAX_VALUE)
@@ -38,17 +38,17 @@ record RecordRules(TopicSettings settings) {
     }
 
     /**
-     * Whether only the records of the batch at {@code at} know how late they are. Some producers leave that out of the
-     * header (Sarama before 1.45.1), where searches by time and retention look for it ever after.
+     * Whether the header of the batch at {@code at} lacks the max timestamp. Some producers omit it (Sarama before
+     * 1.45.1), but searches by time and retention depend on it.
      */
     boolean lacksLatest(ByteBuffer batches, int at) {
         return !stampsAppendTime() && RecordBatch.maxTimestamp(batches, at) < 0;
     }
 
     /**
-     * Writes it into the header, if any record has a time.
+     * Writes the max timestamp into the header, if any record has a timestamp.
      *
-     * @param records of the batch, checked before: uncompressed, between {@code from} and {@code end}
+     * @param records the batch's validated, uncompressed records, between {@code from} and {@code end}
      */
     static void addLatest(ByteBuffer batches, int at, ByteBuffer records, int from, int end) {
         long base = RecordBatch.baseTimestamp(batches, at);
@@ -89,7 +89,7 @@ record RecordRules(TopicSettings settings) {
         return faults.isEmpty() ? checkHeader(batches, at, nowMillis) : faults.verdict();
     }
 
-    /** If its header lies about times, no record is to blame. */
+    /** Checks the header's max timestamp. An error here names no record. */
     private @Nullable Verdict checkHeader(ByteBuffer batches, int at, long nowMillis) {
         long latest = RecordBatch.maxTimestamp(batches, at);
         if (!isOutOfRange(latest, nowMillis)) return null;
@@ -133,7 +133,7 @@ record RecordRules(TopicSettings settings) {
         return new Verdict(ErrorCode.INVALID_RECORD, "the records in a batch cannot be told apart", List.of());
     }
 
-    /** Collected in one walk; a wrong time decides the error, as in Kafka. */
+    /** The invalid records of one batch. An invalid timestamp determines the error code, as in Kafka. */
     private static final class Faults {
 
         private final List<RecordFault> faults = new ArrayList<>();

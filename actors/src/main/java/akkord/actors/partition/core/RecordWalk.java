@@ -2,7 +2,7 @@ package akkord.actors.partition.core;
 
 import java.nio.ByteBuffer;
 
-/** Walks the uncompressed records of a batch, as far as their keys; makes no object of any. */
+/** Iterates over the uncompressed records of a batch, parsing each up to its key, without allocating. */
 final class RecordWalk {
 
     private static final int VARINT_BITS_MAX = 35;
@@ -43,7 +43,7 @@ final class RecordWalk {
         return at == end;
     }
 
-    /** Of the present record, as are the others. */
+    /** The size of the current record. The other accessors refer to that record too. */
     int sizeInBytes() {
         return sizeInBytes;
     }
@@ -72,7 +72,7 @@ final class RecordWalk {
         throw MalformedRecord.INSTANCE;
     }
 
-    /** Found out in the middle of a walk; without a stack, for it is an answer. */
+    /** A record cannot be parsed. Has no stack trace, because it is an expected result of bad input. */
     static final class MalformedRecord extends Exception {
 
         private static final long serialVersionUID = 1L;

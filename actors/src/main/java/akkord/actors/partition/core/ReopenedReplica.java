@@ -6,9 +6,9 @@ import akkord.protocol.partition.PartitionView.Role;
 import java.util.List;
 
 /**
- * A replica whose log was closed and opened again while its process went on. Its leader, its followers and the
- * controller count on what it held before, and it may hold less: it neither leads nor follows until the controller
- * has heard of that, and never again leads in an epoch that it knew before.
+ * The state of a replica whose log was closed and reopened within one process. The log may have lost records that the
+ * other replicas and the controller rely on. So the replica neither leads nor follows until the controller has recorded
+ * the reopening, and never leads again in an earlier leader epoch.
  */
 final class ReopenedReplica {
 
@@ -37,13 +37,13 @@ final class ReopenedReplica {
         this.rules = rules;
     }
 
-    /** @param before what the replica was when its log was closed */
+    /** @param before the replica's state when its log was closed */
     void opened(ReplicaState before, ReplicaEvent.LogOpened log) {
         boolean again = openedBefore && !rules.mayLeadOnWhenReopened();
         openedBefore = true;
         if (!again) return;
         long counted = durability == Durability.DISK ? before.flushedOffset() : before.logEndOffset();
-        // not heard of yet: what was lost before is lost still
+        // An earlier loss still counts if the controller has not confirmed it.
         losses = log.logEndOffset() < counted || (pending && losses);
         pending = true;
         epochBefore = before.leaderEpoch();
@@ -52,7 +52,7 @@ final class ReopenedReplica {
         notBeforeMillis = Long.MIN_VALUE;
     }
 
-    /** Whether it leads and follows as the controller says, like any other. */
+    /** False until the controller has recorded the reopening. */
     boolean takesPart() {
         return !pending;
     }
@@ -64,8 +64,9 @@ final class ReopenedReplica {
     }
 
     /**
-     * Whether {@code answer} ends it, once the metadata show as much. One that is older than what is known, or lets this
-     * replica lead on, comes of a controller that decides nothing any more.
+     * Whether {@code answer} lets the replica take part again, once the metadata has caught up with it. A response that
+     * is older than the known state, or that keeps this replica leading in its old epoch, comes from a deposed
+     * controller.
      */
     boolean isEndedBy(PartitionImage answer, ReplicaState state) {
         boolean leadsOn = answer.leader() == nodeId && answer.leaderEpoch() <= epochBefore;
@@ -78,7 +79,7 @@ final class ReopenedReplica {
         return !rules.returnsOnlyAsTheMetadataSay() || state.partitionEpoch() >= answeredEpoch;
     }
 
-    /** The metadata have come as far as {@code image}. */
+    /** The metadata has reached {@code image}. */
     void metadataShow(PartitionImage image) {
         if (image.partitionEpoch() < answeredEpoch) return;
         pending = false;
@@ -90,7 +91,7 @@ final class ReopenedReplica {
         notBeforeMillis = nowMillis + retryMillis;
     }
 
-    /** The report may be due again from then on. */
+    /** When the report may be retried. */
     long wakeAtMillis(long nowMillis) {
         return pending && !awaitsAnswer && notBeforeMillis > nowMillis ? notBeforeMillis : Long.MAX_VALUE;
     }

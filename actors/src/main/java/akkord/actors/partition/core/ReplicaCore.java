@@ -61,7 +61,7 @@ public final class ReplicaCore {
     private final ReplicaTimes times;
     private final ReplicationRules rules;
 
-    /** Producers that need only this node's disk, and those that need every in-sync replica. */
+    /** Appends that wait only for this node's disk, and those that wait for all in-sync replicas. */
     private final AckWaiters untilDurableHere = new AckWaiters();
 
     private final AckWaiters untilHighWatermark = new AckWaiters();
@@ -80,7 +80,10 @@ public final class ReplicaCore {
     private boolean cutOff;
     private boolean compacts;
 
-    /** A flush that was under way when the log was cut says nothing of what came after. */
+    /**
+     * Caps the result of a flush that was running when the log was truncated: it does not cover records written
+     * afterwards.
+     */
     private long flushedAtMost = Long.MAX_VALUE;
 
     private long nowMillis;
@@ -116,12 +119,12 @@ public final class ReplicaCore {
         return state;
     }
 
-    /** Of a leader, the end of its log when its epoch began; else 0. */
+    /** On a leader, the log end offset when its epoch began; otherwise 0. */
     public long epochStartOffset() {
         return leader == null ? 0 : leader.epochStartOffset();
     }
 
-    /** {@link TimePassed} has something to do from then on; {@link Long#MAX_VALUE} when nobody waits. */
+    /** When the next {@link TimePassed} is due; {@link Long#MAX_VALUE} if there is no deadline. */
     public long wakeAtMillis() {
         long at = mayFlush() ? schedule.dueAtMillis() : Long.MAX_VALUE;
         at = Math.min(at, deletions.earliestDeadlineMillis());
@@ -132,12 +135,12 @@ public final class ReplicaCore {
         return leader == null ? at : Math.min(at, leader.wakeAtMillis(state, nowMillis));
     }
 
-    /** How long records may be in the page cache only; holds from the next event on. */
+    /** Sets {@code flush.messages} and {@code flush.ms}. Applies from the next event. */
     public void flushAtLeast(long everyMessages, long everyMillis) {
         schedule.set(everyMessages, everyMillis);
     }
 
-    /** Holds from the next event on. */
+    /** Applies from the next event. */
     public void cleanupPolicy(CleanupPolicy policy) {
         compacts = policy.compacts();
     }
@@ -146,32 +149,32 @@ public final class ReplicaCore {
         return compaction;
     }
 
-    /** The refusals that concern the replica, not the bytes. */
+    /** The checks that depend on the replica's state rather than on the batches. */
     public ReplicaRefusals refusals() {
         return new ReplicaRefusals(nodeId, partition, state, cutOff);
     }
 
-    /** Whether so many producers wait already that no more may be taken on. */
+    /** Whether the limit of appends waiting for acknowledgement is reached. */
     public boolean isCrowded() {
         return untilDurableHere.size() + untilHighWatermark.size() >= ackWaitersMax;
     }
 
-    /** Whether a yes to a proposal counts now; else it counts when the metadata show it. */
+    /** Whether an accepted proposal may be applied now. If not, it is applied when it arrives with the metadata. */
     public boolean mayTakeAnswer(int minInsyncProposedWith) {
         return rules.mayTakeAnswer(minInsyncProposedWith, state);
     }
 
-    /** To be asked what becomes of a damaged log. */
+    /** The state of the repair of a damaged log. */
     public DamagedReplica damage() {
         return damaged;
     }
 
-    /** Whether what was fetched from {@code position} goes to the end of the log; otherwise it is outdated. */
+    /** Whether the fetch from {@code position} is the pending one. Responses to other fetches are outdated. */
     public boolean awaits(FetchPosition position) {
         return follower.awaits(position);
     }
 
-    /** @param now milliseconds that never go back: waits are reckoned by them */
+    /** @param now monotonic time in milliseconds, for timeouts */
     public List<ReplicaEffect> on(ReplicaEvent event, long now) {
         nowMillis = now;
         List<ReplicaEffect> effects = new ArrayList<>();
@@ -235,7 +238,7 @@ public final class ReplicaCore {
             onAssigned(new Assigned(image, state.minInsyncReplicas()), effects);
     }
 
-    /** An older decision that arrives late changes nothing; one of the same epoch can only bring new settings. */
+    /** Ignores an outdated assignment. One with the same epochs can only change settings. */
     private void onAssigned(Assigned assigned, List<ReplicaEffect> effects) {
         PartitionImage image = assigned.image();
         if (image.partitionEpoch() < state.partitionEpoch() || image.leaderEpoch() < state.leaderEpoch()) return;
@@ -333,7 +336,7 @@ public final class ReplicaCore {
         deletions.add(deleted);
     }
 
-    /** While one leads; who leads no more cannot know. */
+    /** Only the leader knows the followers' log start offsets, so a former leader refuses the waiting requests. */
     private void answerDeletions(List<ReplicaEffect> effects) {
         if (deletions.isEmpty()) return;
         if (leader == null) deletions.refuseAll(refusals().notLeader(), effects);
@@ -365,7 +368,7 @@ public final class ReplicaCore {
         if (leader != null) leader.propose(state, nowMillis, effects);
     }
 
-    /** Moves the high watermark as far as it may go and answers whoever has waited for that. */
+    /** Advances the high watermark as far as possible, and acknowledges the appends that waited for it. */
     private void advance(List<ReplicaEffect> effects) {
         if (leader == null) return;
         long before = state.highWatermark();
@@ -376,8 +379,7 @@ public final class ReplicaCore {
         else
             untilHighWatermark.takeBelow(rules.acknowledgedBelow(after, state.logEndOffset()), this::appended, effects);
         if (cutOff) refuseWaiters(refusals().cutOffFromOthers(), effects);
-        // after the answers: whoever sends one record at a time waits for nothing else, and filling a fetch takes
-        // longer
+        // After the acknowledgements: a synchronous producer waits only for those, and filling a fetch takes longer.
         if (after != before) effects.add(new HighWatermarkMoved(before, after));
     }
 
@@ -386,8 +388,8 @@ public final class ReplicaCore {
     }
 
     /**
-     * One flush at a time: what is written meanwhile shares the next one. Where the disk is what counts, always;
-     * else when the topic asks for it.
+     * Runs one flush at a time; records written meanwhile share the next. With disk durability every write is flushed,
+     * otherwise only as the topic's settings require.
      */
     private void flushIfNeeded(List<ReplicaEffect> effects) {
         if (!mayFlush()) return;

@@ -7,7 +7,7 @@ import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
 import akkord.protocol.partition.Reply;
 import java.util.List;
 
-/** What must be done because of a {@link ReplicaEvent}, in the order given, after the new state was published. */
+/** An action caused by a {@link ReplicaEvent}. Effects run in order, after the new state is published. */
 public sealed interface ReplicaEffect {
 
     record Answer(Reply<AppendResult> replyTo, AppendResult result) implements ReplicaEffect {}
@@ -20,48 +20,48 @@ public sealed interface ReplicaEffect {
     /** More can be read. */
     record HighWatermarkMoved(long from, long to) implements ReplicaEffect {}
 
-    /** Another leader, or another epoch: whoever waits must look again. */
+    /** The role or the leader epoch has changed, so waiting requests must be checked again. */
     record LeadershipChanged() implements ReplicaEffect {}
 
     /**
-     * Fetch from here, once: in the place of any fetch asked for before. Comes of it {@link ReplicaEvent.Replicated},
-     * {@link ReplicaEvent.Diverged}, {@link ReplicaEvent.OutOfRange} or {@link ReplicaEvent.FollowFailed}.
+     * Fetch once from this position, replacing any pending fetch. The result is {@link ReplicaEvent.Replicated}, {@link
+     * ReplicaEvent.Diverged}, {@link ReplicaEvent.OutOfRange} or {@link ReplicaEvent.FollowFailed}.
      */
     record Follow(FetchPosition position) implements ReplicaEffect {}
 
-    /** Fetch no more; what is under way is of no use. */
+    /** Stop fetching, and discard the pending fetch. */
     record StopFollowing() implements ReplicaEffect {}
 
-    /** Cut everything at and behind {@code offset}, with the batch that holds it; then {@link ReplicaEvent.LogCut}. */
+    /** Truncate the log from the batch that contains {@code offset}; then {@link ReplicaEvent.LogCut}. */
     record TruncateTo(long offset, String why) implements ReplicaEffect {}
 
     /** Empty the log; the next record gets {@code offset}; then {@link ReplicaEvent.LogCut}. */
     record RestartAt(long offset, String why) implements ReplicaEffect {}
 
-    /** The leader has dropped what lies below: do so too; then {@link ReplicaEvent.LogStartMoved}. */
+    /** Advance the log start offset to the leader's; then {@link ReplicaEvent.LogStartMoved}. */
     record AdvanceLogStart(long offset) implements ReplicaEffect {}
 
     /**
-     * Tell the controller that the log was closed and opened again; {@link ReplicaEvent.ReturnAnswered} when it has
-     * recorded that.
+     * Report to the controller that the log was reopened; then {@link ReplicaEvent.ReturnAnswered}.
      *
-     * @param leaderEpoch the latest that is known
-     * @param losses whether the log lacks what counted as stored
+     * @param leaderEpoch the latest known leader epoch
+     * @param losses whether the log has lost records that counted as stored
      */
     record ReportReturn(int leaderEpoch, boolean losses) implements ReplicaEffect {}
 
     /**
-     * Ask the controller to do without this replica, whose log is damaged; {@link ReplicaEvent.DamageAnswered} in any case.
+     * Ask the controller to remove this damaged replica from the in-sync replicas; always followed by {@link
+     * ReplicaEvent.DamageAnswered}.
      *
-     * @param leaderEpoch the latest that is known
+     * @param leaderEpoch the latest known leader epoch
      */
     record ReportDamage(int leaderEpoch) implements ReplicaEffect {}
 
     /**
-     * Ask the controller for other in-sync replicas. Its yes comes as {@link ReplicaEvent.Assigned}, its no as
-     * {@link ReplicaEvent.IsrRefused}, and no answer as {@link ReplicaEvent.IsrUnanswered}.
+     * Propose new in-sync replicas to the controller. Acceptance arrives as {@link ReplicaEvent.Assigned}, refusal as
+     * {@link ReplicaEvent.IsrRefused}, and a missing response as {@link ReplicaEvent.IsrUnanswered}.
      *
-     * @param minInsyncReplicas what is committed by; see {@link ReplicaCore#mayTakeAnswer}
+     * @param minInsyncReplicas the value in effect on the leader; see {@link ReplicaCore#mayTakeAnswer}
      */
     record ProposeIsr(int leaderEpoch, int partitionEpoch, List<InSyncMember> inSyncReplicas, int minInsyncReplicas)
             implements ReplicaEffect {}

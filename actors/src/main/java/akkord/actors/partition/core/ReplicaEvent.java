@@ -11,7 +11,7 @@ import akkord.protocol.partition.Reply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What has happened to a replica. */
+/** An input of {@link ReplicaCore}. */
 public sealed interface ReplicaEvent {
 
     /**
@@ -24,13 +24,16 @@ public sealed interface ReplicaEvent {
     record LogOpened(long logStartOffset, long logEndOffset, long flushedOffset, int lastEpoch, long highWatermark)
             implements ReplicaEvent {}
 
-    /** The controller has decided; or only the topic's setting has changed. */
+    /** A new decision of the controller, or a change of the topic's settings. */
     record Assigned(PartitionImage image, int minInsyncReplicas) implements ReplicaEvent {}
 
-    /** A leader's own: these, in the order of their offsets, are in the page cache. */
+    /** The leader has written these appends, in offset order, to the page cache. */
     record Wrote(List<WrittenAppend> appends, long logEndOffset) implements ReplicaEvent {}
 
-    /** What a producer sent is in the log already, where {@code append} says; it is answered as the first time. */
+    /**
+     * A producer has retried batches that are already in the log at the offsets of {@code append}. The retry is
+     * answered like the original.
+     */
     record Repeated(WrittenAppend append) implements ReplicaEvent {}
 
     /** All below {@code offset} is on the disk. */
@@ -40,10 +43,10 @@ public sealed interface ReplicaEvent {
     record LogStartMoved(long logStartOffset) implements ReplicaEvent {}
 
     /**
-     * As {@link LogStartMoved}, because somebody asked for it who wants to hear when it is so on every replica that
-     * follows.
+     * Like {@link LogStartMoved}, for a request that is answered when every active follower has deleted the records
+     * too.
      *
-     * @param upToOffset of the request
+     * @param upToOffset the offset in the request
      */
     record RecordsDeleted(long logStartOffset, long upToOffset, long deadlineMillis, Reply<DeleteRecordsResult> replyTo)
             implements ReplicaEvent {}
@@ -51,7 +54,7 @@ public sealed interface ReplicaEvent {
     /** The compaction progress of this replica's log has changed. */
     record Compacted(CompactionProgress progress) implements ReplicaEvent {}
 
-    /** Nothing but time. */
+    /** A deadline may have passed. */
     record TimePassed() implements ReplicaEvent {}
 
     /** See {@link akkord.protocol.partition.PartitionCommand.CutOff}. */
@@ -70,45 +73,49 @@ public sealed interface ReplicaEvent {
             CompactionProgress compaction)
             implements ReplicaEvent {
 
-        /** Of a log that is not compacted. */
+        /** For a log that is not compacted. */
         public FollowerFetched(int node, long nodeEpoch, int leaderEpoch, long fetchOffset, long logStartOffset) {
             this(node, nodeEpoch, leaderEpoch, fetchOffset, logStartOffset, CompactionProgress.NONE);
         }
     }
 
-    /** The controller's answer to {@link ReplicaEffect.ProposeIsr}: no. (A yes comes as {@link Assigned}.) */
+    /** The controller has refused a {@link ReplicaEffect.ProposeIsr}. Acceptance arrives as {@link Assigned}. */
     record IsrRefused(int partitionEpoch, ErrorCode why) implements ReplicaEvent {}
 
-    /** There was no answer, or none came in time: whether the change was made or may still be made is not known. */
+    /** A proposal got no response in time. It may have been accepted, or may still be. */
     record IsrUnanswered(int partitionEpoch) implements ReplicaEvent {}
 
-    /** The controller's answer to {@link ReplicaEffect.ReportReturn}. @param image null: it said no, or nothing */
+    /**
+     * The controller's response to {@link ReplicaEffect.ReportReturn}.
+     *
+     * @param image null after a refusal or without a response
+     */
     record ReturnAnswered(@Nullable PartitionImage image) implements ReplicaEvent {}
 
     /**
-     * The log holds what was never written, whether or not it can be used. To be told again after each decision that does not come
-     * as {@link Assigned}, because the log is closed.
+     * The log is corrupt, and may or may not be usable. While the log is closed no {@link Assigned} arrives, so this
+     * event must be repeated after each decision of the controller.
      *
-     * @param known the latest that the controller is known to have decided
-     * @param offset of the batch that is damaged; {@link DamagedReplica#EVERYWHERE} where the log cannot be used
+     * @param known the controller's latest known decision
+     * @param offset of the damaged batch; {@link DamagedReplica#EVERYWHERE} if the log is unusable
      */
     record DamageFound(PartitionImage known, long offset) implements ReplicaEvent {}
 
     /**
-     * The controller's answer to {@link ReplicaEffect.ReportDamage}. Then see {@link DamagedReplica#isDispensable}.
+     * The controller's response to {@link ReplicaEffect.ReportDamage}. See {@link DamagedReplica#isDispensable} for the
+     * result.
      *
-     * @param decided the latest that is known; null: it said no, or nothing
+     * @param decided the latest known decision; null after a refusal or without a response
      */
     record DamageAnswered(@Nullable PartitionImage decided) implements ReplicaEvent {}
 
     /**
-     * A follower's: what was fetched from {@code position}, which {@link ReplicaCore#awaits awaited} it, is in the
-     * page cache; or there was nothing.
+     * A follower has written the response to its {@link ReplicaCore#awaits pending} fetch to the page cache. The
+     * response may have been empty.
      *
-     * @param lastEpoch leader epoch of the last record of the log now
-     * @param highWatermark the leader's
-     * @param leaderLogStartOffset the leader's
-     * @param compaction of all replicas, as the leader knows it
+     * @param lastEpoch leader epoch of the log's last record
+     * @param highWatermark the leader's high watermark
+     * @param compaction the progress of all replicas, as the leader knows it
      */
     record Replicated(
             FetchPosition position,
@@ -119,7 +126,7 @@ public sealed interface ReplicaEvent {
             CompactionProgress compaction)
             implements ReplicaEvent {
 
-        /** Of a partition that is not compacted. */
+        /** For a partition that is not compacted. */
         public Replicated(
                 FetchPosition position,
                 long logEndOffset,
@@ -131,22 +138,22 @@ public sealed interface ReplicaEvent {
     }
 
     /**
-     * A follower's log is not a beginning of the leader's.
+     * A follower's log is not a prefix of the leader's.
      *
-     * @param leaders the largest epoch the leader has that is not larger than the follower's last, and its end there
-     * @param own the same of {@code leaders.leaderEpoch()} in the follower's log
+     * @param leaders the leader's largest epoch that is not above the follower's last, and its end offset
+     * @param own the same lookup for {@code leaders.leaderEpoch()} in the follower's log
      */
     record Diverged(FetchPosition position, EpochEnd leaders, EpochEnd own) implements ReplicaEvent {}
 
-    /** The leader's log begins behind this follower's end, or has nothing in common with it. */
+    /** The leader's log starts after this follower's log end, or has nothing in common with the follower's log. */
     record OutOfRange(FetchPosition position, long leaderLogStartOffset) implements ReplicaEvent {}
 
     /** The fetch from {@code position} was refused or got lost. */
     record FollowFailed(FetchPosition position) implements ReplicaEvent {}
 
-    /** What {@link ReplicaEffect.TruncateTo} or {@link ReplicaEffect.RestartAt} asked for is done. */
+    /** A {@link ReplicaEffect.TruncateTo} or {@link ReplicaEffect.RestartAt} has completed. */
     record LogCut(long logStartOffset, long logEndOffset, int lastEpoch) implements ReplicaEvent {}
 
-    /** What was to be written did not fit on the disk; or something like it would by now. */
+    /** A write did not fit on the disk, or there is enough space again. */
     record SpaceChanged(boolean enough) implements ReplicaEvent {}
 }

@@ -7,7 +7,7 @@ import akkord.protocol.partition.Acks;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a replica in some state takes a request, and the sentence if not. Null means it does. */
+/** Checks requests against a replica's state. A check returns the refusal, or null if the request is allowed. */
 public record ReplicaRefusals(int nodeId, TopicPartition partition, ReplicaState state, boolean cutOff) {
 
     /** A request that carries no leader epoch is not fenced by it. */
@@ -21,7 +21,7 @@ public record ReplicaRefusals(int nodeId, TopicPartition partition, ReplicaState
         return crowded ? tooManyWaiting() : null;
     }
 
-    /** What only a leader may answer. */
+    /** Checks a request that only the leader may serve. */
     public @Nullable Refusal ofLeaderRequest() {
         return switch (state.role()) {
             case LEADER -> null;
@@ -30,7 +30,7 @@ public record ReplicaRefusals(int nodeId, TopicPartition partition, ReplicaState
         };
     }
 
-    /** Epochs fence in both directions: the asker's knowledge is outdated, or ours is. */
+    /** Refuses both an older leader epoch (the caller is outdated) and a newer one (this replica is). */
     public @Nullable Refusal ofEpoch(int leaderEpoch) {
         if (leaderEpoch == NO_EPOCH || leaderEpoch == state.leaderEpoch()) return null;
         if (leaderEpoch < state.leaderEpoch())
@@ -90,7 +90,7 @@ public record ReplicaRefusals(int nodeId, TopicPartition partition, ReplicaState
         return new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, tooFewInSync());
     }
 
-    /** They left while the records waited. */
+    /** The in-sync replicas shrank while the append waited for acknowledgement. */
     Refusal notEnoughAfterAppend() {
         return new Refusal(
                 ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, "the records are written but not safe: " + tooFewInSync());

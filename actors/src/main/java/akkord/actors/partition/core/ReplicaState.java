@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica is at one moment.
+ * An immutable snapshot of a replica's state.
  *
- * @param image the last decision of the controller that was taken over; all epochs are -1 before the first
- * @param minInsyncReplicas as the topic says, see {@link #leastInSync}
- * @param highWatermark everything below is on every in-sync replica; never goes back, but when the log does
- * @param flushedOffset everything below is on this node's disk
+ * @param image the controller's last applied decision; all epochs are -1 before the first
+ * @param minInsyncReplicas the topic's setting, see {@link #leastInSync}
+ * @param highWatermark all records below it are on every in-sync replica; decreases only when the log is truncated
+ * @param flushedOffset all records below it are on this node's disk
  * @param lastEpoch leader epoch of the last record, -1 if there is none
  * @param offlineReason set while {@code role} is OFFLINE
  */
@@ -55,24 +55,24 @@ public record ReplicaState(
     }
 
     /**
-     * How much of the high watermark may be kept for the next start. Not what lies above the flushed offset: where a
-     * log was cut and written anew, a power failure may bring back what was cut, and that was never committed.
+     * The high watermark to checkpoint, capped at the flushed offset. If the log was truncated and rewritten, a power
+     * failure may restore the truncated records, which were never committed.
      */
     public long highWatermarkToKeep() {
         return Math.min(highWatermark, Math.max(flushedOffset, logStartOffset));
     }
 
-    /** Whether so few replicas are in sync that nothing may be committed, nor acknowledged on behalf of all. */
+    /** Whether too few replicas are in sync to commit records or to acknowledge with acks=all. */
     public boolean isUnderMinInsync() {
         return inSyncReplicas().size() < leastInSync();
     }
 
-    /** What the topic asks for; a partition of few replicas is not asked for more of them, as in Kafka. */
+    /** The topic's {@code min.insync.replicas}, capped at the number of replicas as in Kafka. */
     int leastInSync() {
         return image.leastInSync(minInsyncReplicas);
     }
 
-    /** With one replica acks=1 promises as much as acks=all, and a move that nobody has asked for must not break that. */
+    /** With one replica, acks=1 guarantees as much as acks=all. A move started by the balancer must not weaken that. */
     boolean isOnlyReplicaThatMoves() {
         return image.balancing() && image.replicationFactor() == 1;
     }

@@ -1,13 +1,13 @@
 package akkord.actors.partition.core;
 
 /**
- * How long a replica waits for others.
+ * The timeouts and retry intervals of replication.
  *
- * @param lagMillisMax a follower that was not at the leader's end for so long leaves the in-sync replicas
- * @param isrRetryMillis between a refused or unanswered proposal of in-sync replicas and the next
- * @param isrSettleMillis the same where a proposal settles the fate of earlier ones, without which nothing is committed
- * @param followRetryMillisMin between a failed fetch of a follower and the next; twice as long each further time
- * @param followRetryMillisMax the longest of these pauses
+ * @param lagMillisMax a follower that has not caught up for this long leaves the in-sync replicas
+ * @param isrRetryMillis the pause after a refused proposal of in-sync replicas
+ * @param isrSettleMillis the pause instead while an earlier proposal's outcome is unknown, which can hold up commits
+ * @param followRetryMillisMin the pause after a follower's failed fetch; doubles with each further failure
+ * @param followRetryMillisMax the longest such pause
  */
 public record ReplicaTimes(
         long lagMillisMax,

@@ -10,26 +10,26 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions on which the promises of replication rest, each by itself. Tests replace one at a time to show what
- * goes wrong without it.
+ * The rules on which replication's guarantees depend, one per method. Tests override one at a time to show that it is
+ * needed.
  */
 class ReplicationRules {
 
     static final ReplicationRules KAFKA = new ReplicationRules();
 
-    /** What a leader finds in its own log may be on no other replica, so that it commits nothing of it by itself. */
+    /** A new leader keeps its high watermark, because the records above it may be on no other replica. */
     long watermarkOfNewLeader(ReplicaState state) {
         return state.highWatermark();
     }
 
-    /** Where a new leader finds how far the others are: nowhere, for their logs may yet have to be cut (KIP-101). */
+    /** Followers' progress is unknown in a new epoch, because their logs may still have to be truncated (KIP-101). */
     FollowerProgress progressInNewEpoch(FollowerProgress inFormerEpoch, long nowMillis) {
         return FollowerProgress.unknown(inFormerEpoch.nodeEpoch(), nowMillis);
     }
 
     /**
-     * Who must hold a record before it is committed: all that the controller has recorded, and all that it may have
-     * recorded by now without this leader's knowledge (KIP-497).
+     * The replicas that must have a record before it is committed: the recorded in-sync replicas, and those in
+     * proposals that the controller may have accepted (KIP-497).
      */
     Set<Integer> mustHold(Collection<Integer> recorded, Collection<Integer> perhapsRecorded) {
         Set<Integer> all = new TreeSet<>(recorded);
@@ -37,48 +37,54 @@ class ReplicationRules {
         return all;
     }
 
-    /** With fewer in sync than the topic asks for nothing is committed; replicas that left then lack nothing (KIP-966). */
+    /**
+     * Nothing is committed below {@code min.insync.replicas}, so replicas that leave then have all committed records
+     * (KIP-966).
+     */
     boolean mayCommit(ReplicaState leader) {
         return !leader.isUnderMinInsync();
     }
 
-    /** Consumers have read up to {@code before}: it does not go back. */
+    /** The high watermark never decreases, because consumers have read up to {@code before}. */
     long watermark(long before, long onAllInSync) {
         return Math.max(before, onAllInSync);
     }
 
     /**
-     * Whether a follower lacks nothing that may have been committed: a new leader's high watermark may be behind the
-     * true one, but what its predecessors have committed lies below the start of its epoch.
+     * Whether a follower has every record that may be committed. A new leader's high watermark may be too low, but all
+     * records committed by earlier leaders are below its epoch's start offset.
      */
     boolean mayJoin(long followerEnd, long highWatermark, long epochStartOffset) {
         return followerEnd >= highWatermark && followerEnd >= epochStartOffset;
     }
 
     /**
-     * Whether the controller's yes holds before the metadata show it. It decides who is eligible to lead by the least
-     * number of in-sync replicas that the leader commits by: if that has become smaller since, the leader might commit
-     * without those who are eligible.
+     * Whether an accepted proposal may be applied before it arrives with the metadata. The controller chooses the
+     * eligible leader replicas by the leader's {@code min.insync.replicas}. If that was lowered since the proposal, the
+     * leader could commit records that those replicas lack.
      */
     boolean mayTakeAnswer(int minInsyncProposedWith, ReplicaState leader) {
         return minInsyncProposedWith == leader.minInsyncReplicas();
     }
 
-    /** Whether a replica that returns waits for the metadata to show what it was answered, see {@link #mayTakeAnswer}. */
+    /**
+     * Whether a reopened replica waits until the metadata contains the controller's response; see {@link
+     * #mayTakeAnswer}.
+     */
     boolean returnsOnlyAsTheMetadataSay() {
         return true;
     }
 
-    /** A replica whose log was opened again may lack what others count on: never without the controller's knowledge. */
+    /** A reopened log may have lost records, so its replica must report to the controller before it leads. */
     boolean mayLeadOnWhenReopened() {
         return false;
     }
 
     /**
-     * Whether a replica's log may be thrown away to be copied anew: another one leads that is in sync, and whatever this one has
-     * said before counts no more, because a new leader epoch has begun.
+     * Whether a replica's log may be discarded and copied again: another in-sync replica leads, and a new leader epoch
+     * has fenced this replica's earlier requests.
      *
-     * @param decided the latest decision
+     * @param decided the controller's latest decision
      * @param askedInEpoch the latest leader epoch that the replica knew when it last followed or led
      */
     boolean mayBeCopiedAnew(PartitionImage decided, int node, int askedInEpoch) {
@@ -91,7 +97,10 @@ class ReplicationRules {
                 && !decided.eligibleLeaderReplicas().contains(node);
     }
 
-    /** A replica that waits to hear whether its log is needed must not become needed meanwhile. */
+    /**
+     * A damaged replica must not fetch, and so rejoin the in-sync replicas, while it asks whether its log may be
+     * discarded.
+     */
     boolean mayFollowWhileItAsks() {
         return false;
     }
@@ -113,22 +122,26 @@ class ReplicationRules {
         return decided.leaderEpoch() != before.leaderEpoch() && decided.partitionEpoch() > before.partitionEpoch() + 1;
     }
 
-    /** News of a fetch in an older epoch says nothing of the present one, and of a newer one this leader knows nothing. */
+    /** Only fetches in the current leader epoch count as progress. */
     boolean isOfEpoch(int leaderEpoch, ReplicaState state) {
         return leaderEpoch == state.leaderEpoch();
     }
 
-    /** What comes of a fetch is for the log as it was then, and from the leader of that epoch only. */
+    /** A fetch response is valid only for the log position and leader epoch of its request. */
     boolean isAnswerTo(@Nullable FetchPosition awaited, FetchPosition position) {
         return position.equals(awaited);
     }
 
-    /** What is acknowledged on behalf of all: what is committed. @param ownEnd of the leader's log */
+    /**
+     * With acks=all, only committed records are acknowledged.
+     *
+     * @param ownEnd the leader's log end offset
+     */
     long acknowledgedBelow(long highWatermark, long ownEnd) {
         return highWatermark;
     }
 
-    /** A follower counts from what it cannot lose: with the disk as its measure, not before it has flushed. */
+    /** A fetch confirms all records below its offset, so with disk durability the follower flushes them first. */
     boolean mayFetchFrom(long offset, ReplicaState state, Durability durability) {
         return durability == Durability.PAGE_CACHE || state.flushedOffset() >= offset;
     }
@@ -139,8 +152,8 @@ class ReplicationRules {
     }
 
     /**
-     * To where a follower's log is cut: the end of the largest epoch that both logs hold, or if the follower lacks
-     * that epoch, the end of its next smaller one, from where leader and follower compare again. Never further.
+     * The offset to which a follower truncates: the end of the largest epoch that both logs share. If the follower
+     * lacks the leader's epoch, it is the end of its next smaller epoch, and the two compare again from there.
      */
     long truncationOffset(Diverged diverged, ReplicaState follower) {
         int ownEpoch = diverged.own().leaderEpoch();

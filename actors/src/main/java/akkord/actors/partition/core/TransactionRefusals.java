@@ -3,14 +3,15 @@ package akkord.actors.partition.core;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 
-/** What a producer is told when what it writes cannot be part of its transaction. Doors know which codes a client is too old for. */
+/** Maps the errors of transactional appends to the codes that producers expect. Doors adapt them for older clients. */
 public final class TransactionRefusals {
 
     private TransactionRefusals() {}
 
     /**
-     * @param why as its coordinator or the log says
-     * @param joins whether its partitions join by being written to: its client knows how to abort then
+     * @param why the error from the coordinator or the log
+     * @param joins whether the producer adds partitions implicitly by writing to them; such a client handles abortable
+     *     errors
      */
     public static Refusal of(Refusal why, boolean joins) {
         ErrorCode code = code(why.code(), joins);
@@ -21,7 +22,7 @@ public final class TransactionRefusals {
         return switch (code) {
             case INVALID_TXN_STATE -> joins ? ErrorCode.TRANSACTION_ABORTABLE : code;
             case PRODUCER_FENCED -> ErrorCode.INVALID_PRODUCER_EPOCH;
-            // has every client try again, and none look for another leader
+            // Every client retries this error, and none looks for another leader.
             case CONCURRENT_TRANSACTIONS, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, REQUEST_TIMED_OUT ->
                 ErrorCode.NOT_ENOUGH_REPLICAS;
             default -> code;

@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A leader's proposals of other in-sync replicas since the controller's last decision, one at a time. A proposal
- * whose answer got lost may have been accepted or may still be: its members count as recorded until a newer decision
- * is known. All proposals since that decision name its partition epoch, so that one of them at most is accepted and
- * any later one settles the fate of those before.
+ * A leader's proposals of in-sync replicas since the controller's last decision, sent one at a time. A proposal without
+ * a response may have been accepted or may still be, so its members count as in sync until a newer decision is known.
+ * All these proposals carry the same partition epoch: at most one is accepted, and a later one settles the outcome of
+ * the earlier ones.
  */
 final class UnsettledProposals {
 
@@ -24,7 +24,7 @@ final class UnsettledProposals {
     private boolean settleNext;
     private long notBeforeMillis = Long.MIN_VALUE;
 
-    /** @param settleMillis where the next proposal settles the fate of earlier ones: it must not wait as long */
+    /** @param settleMillis the shorter pause before a proposal that settles earlier ones */
     UnsettledProposals(long retryMillis, long settleMillis) {
         this.retryMillis = retryMillis;
         this.settleMillis = settleMillis;
@@ -38,12 +38,12 @@ final class UnsettledProposals {
         return !awaitsAnswer && nowMillis >= notBeforeMillis;
     }
 
-    /** Proposals are under way whose fate nobody will tell, unless another is sent. */
+    /** Whether some proposals have an unknown outcome, which only another proposal can settle. */
     boolean needsSettling() {
         return unsettled > 0;
     }
 
-    /** The next proposal should not add anyone, who might be refused: it has to settle the fate of earlier ones. */
+    /** Whether the next proposal must settle earlier ones. It then adds no replica, since that could get it refused. */
     boolean mayOnlyShrink() {
         return settleNext;
     }
@@ -64,7 +64,7 @@ final class UnsettledProposals {
         answered(nowMillis);
     }
 
-    /** Nothing is committed without those it named until its fate is known: that comes before anything else. */
+    /** Until the outcome is known, commits wait for the proposed members, so settling it has priority. */
     void unanswered(long nowMillis) {
         settleNext = true;
         answered(nowMillis);
@@ -75,12 +75,15 @@ final class UnsettledProposals {
         notBeforeMillis = nowMillis + (settleNext ? settleMillis : retryMillis);
     }
 
-    /** There is a newer decision, perhaps by this very proposal: it must come before anything is known. */
+    /**
+     * Whether the controller has a newer decision, perhaps from this same proposal. The outcome is unknown until that
+     * decision arrives.
+     */
     private static boolean wasOvertaken(ErrorCode why) {
         return why == ErrorCode.INVALID_UPDATE_VERSION || why == ErrorCode.FENCED_LEADER_EPOCH;
     }
 
-    /** The controller has decided anew: what was proposed before can be accepted no more. */
+    /** A new decision has arrived, so earlier proposals can no longer be accepted. */
     void settled() {
         perhapsRecorded.clear();
         unsettled = 0;
@@ -89,7 +92,7 @@ final class UnsettledProposals {
         notBeforeMillis = Long.MIN_VALUE;
     }
 
-    /** A further proposal may be due from then on. */
+    /** When the next proposal may be sent. */
     long wakeAtMillis(long nowMillis) {
         return !awaitsAnswer && notBeforeMillis > nowMillis ? notBeforeMillis : Long.MAX_VALUE;
     }

@@ -5,13 +5,13 @@ import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.Reply;
 
 /**
- * One produce whose batches are in the log, and who is to be told.
+ * One append whose batches are in the log, and the receiver of its response.
  *
  * @param baseOffset of its first record
  * @param endOffset one past its last record
- * @param bytes of its batches
- * @param logAppendTimeMillis the time written into its records, -1 where they keep their own
- * @param deadlineMillis when a producer that waits for all replicas is told that it took too long
+ * @param bytes the size of its batches
+ * @param logAppendTimeMillis the time written into its records, -1 if they keep their own
+ * @param deadlineMillis when an append with acks=all times out
  */
 public record WrittenAppend(
         long baseOffset,

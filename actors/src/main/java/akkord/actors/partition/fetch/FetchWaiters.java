@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches that wait for the high watermark of one replica. Those that were completed elsewhere (another
- * partition, their deadline) are forgotten when the list is next walked, or has grown to twice what was alive
- * at the last walk: so an idle partition does no work for them and keeps but a few.
+ * Fetches that wait for records of one replica. Fetches completed elsewhere (by another partition or a timeout) are
+ * removed at the next scan, or when the list has doubled since the last one. So an idle partition does no work for them
+ * and retains only a few.
  */
 final class FetchWaiters {
 
@@ -26,32 +26,31 @@ final class FetchWaiters {
         this.waitersMax = waitersMax;
     }
 
-    /** One that has seen the present high watermark. If too many wait, it is told to look again at once. */
+    /** Adds a fetch that has seen the current offset. If too many are waiting, completes it at once. */
     void add(PendingFetch fetch) {
         if (waiting.size() >= walkAt) forgetDone();
         if (waiting.size() >= waitersMax) tell(fetch, PendingFetch::complete);
         else if (!fetch.isDone()) waiting.add(fetch);
     }
 
-    /** One that must look again at once. */
     void complete(PendingFetch fetch) {
         tell(fetch, PendingFetch::complete);
     }
 
-    /** One that has not seen the last {@code bytes}. */
+    /** Adds a fetch that has missed the last {@code bytes}, and credits them to it. */
     void addBehind(PendingFetch fetch, long bytes) {
         tell(fetch, behind -> offer(behind, bytes));
         add(fetch);
     }
 
-    /** The high watermark has moved past {@code bytes} more. */
+    /** {@code bytes} more have become readable. */
     void offer(long bytes) {
         if (waiting.isEmpty()) return;
         waiting.forEach(fetch -> tell(fetch, waiter -> offer(waiter, bytes)));
         forgetDone();
     }
 
-    /** Something else than records: all must look again. */
+    /** Completes all fetches, so that they read the replica's state again. */
     void completeAll() {
         waiting.forEach(this::complete);
         waiting.clear();
@@ -66,7 +65,7 @@ final class FetchWaiters {
         else fetch.offer(bytes);
     }
 
-    /** A reader's mistake must not become the partition's. */
+    /** An exception in a fetch's callback must not affect the partition. */
     private static void tell(PendingFetch fetch, Consumer<PendingFetch> what) {
         try {
             what.accept(fetch);

@@ -1,15 +1,15 @@
 package akkord.actors.partition.fetch;
 
 /**
- * How many bytes lie between two high watermarks, remembered for the last few writes, so that a waiting fetch
- * can be told how much has come without looking into the log.
+ * Remembers the sizes of the last few writes, to count the bytes between two offsets for a waiting fetch without
+ * reading the log.
  */
 final class ReadableBytes {
 
-    /** A fetch that read its view longer ago than so many writes is simply told to look again. */
+    /** The number of writes remembered. A fetch that is further behind is completed at once. */
     private static final int WRITES = 16;
 
-    /** Above every amount a fetch waits for. */
+    /** Larger than any minimum that a fetch waits for. */
     static final long UNKNOWN = Long.MAX_VALUE;
 
     private final long[] endOffsets = new long[WRITES];

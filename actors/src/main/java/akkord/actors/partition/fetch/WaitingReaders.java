@@ -7,9 +7,8 @@ import akkord.protocol.partition.PartitionCommand.AwaitRecords;
 import akkord.protocol.partition.PendingFetch;
 
 /**
- * Fetches that have found nothing to read in a replica's view: those of consumers wait for the high watermark to move, or
- * for the last stable offset if they read only what is committed, those of followers for the log to grow or to lose its
- * oldest records.
+ * Fetches that found nothing to read in a replica's view. Consumers wait for the high watermark to move, or with {@code
+ * read_committed} for the last stable offset. Followers wait for the log end or log start offset to move.
  */
 public final class WaitingReaders {
 
@@ -20,14 +19,14 @@ public final class WaitingReaders {
 
     private long lastStableOffset;
 
-    /** @param waitersMax so many of each kind may wait */
+    /** @param waitersMax the maximum number of waiting fetches of each kind */
     public WaitingReaders(int waitersMax) {
         this.consumers = new FetchWaiters(waitersMax);
         this.committed = new FetchWaiters(waitersMax);
         this.followers = new FetchWaiters(waitersMax);
     }
 
-    /** What a fetch has missed since it looked counts for it at once; then it waits for more. */
+    /** Credits the fetch with the bytes committed since it read the view, then lets it wait for more. */
     public void await(AwaitRecords await, ReplicaState state) {
         boolean sameEpoch = state.leads() && state.leaderEpoch() == await.leaderEpoch();
         await(consumers, await.fetch(), sameEpoch, await.seenHighWatermark(), state.highWatermark());
@@ -53,7 +52,7 @@ public final class WaitingReaders {
         else followers.add(await.fetch());
     }
 
-    /** The log was opened, or cut: what was written before is not counted. */
+    /** Restarts the byte count after the log was opened or truncated. */
     public void logEndsAt(long logEndOffset) {
         readable.reset(logEndOffset);
     }
@@ -78,7 +77,7 @@ public final class WaitingReaders {
         followers.completeAll();
     }
 
-    /** Another node may have the records now. */
+    /** Completes all fetches, since another node may lead now. */
     public void leadershipChanged() {
         consumers.completeAll();
         committed.completeAll();

@@ -1,6 +1,6 @@
 /**
- * Fetches that have found nothing to read, and wait until a replica has enough for them.
- * {@link akkord.actors.partition.fetch.WaitingReaders} is the door.
+ * Fetches that found nothing to read and wait until a replica has enough for them. The entry point is {@link
+ * akkord.actors.partition.fetch.WaitingReaders}.
  *
  * <p>May know: the state of the partition's core, the protocol. May not know: the actor, the log.
  */

@@ -6,21 +6,21 @@ import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import org.jspecify.annotations.Nullable;
 
-/** What the controller has decided of a replica, as far as it is known: from the metadata, or sooner from an answer. */
+/** The controller's latest known decision for a replica, from the metadata or from an earlier direct response. */
 public final class Assignment {
 
     private @Nullable Assign latest;
 
-    /** The partition epoch of a decision that the metadata have not shown yet; -1: there is none. */
+    /** The partition epoch of a decision that has not arrived with the metadata yet; -1 if there is none. */
     private int aheadOfMetadata = -1;
 
-    /** Null before the first. */
+    /** Null before the first assignment. */
     @Nullable
     public Assign latest() {
         return latest;
     }
 
-    /** {@link TopicId#ZERO} before the first. */
+    /** {@link TopicId#ZERO} before the first assignment. */
     public TopicId topicId() {
         return latest == null ? TopicId.ZERO : latest.topicId();
     }
@@ -29,7 +29,7 @@ public final class Assignment {
         latest = assign;
     }
 
-    /** Not an older decision, and not about another topic that once had this name. */
+    /** Whether {@code assign} differs from the known assignment, is not older, and has the same topic id. */
     public boolean isNews(Assign assign) {
         Assign known = latest;
         return known == null
@@ -38,7 +38,9 @@ public final class Assignment {
                         && !assign.equals(known));
     }
 
-    /** The controller has answered with {@code image}; the settings are as the metadata say. Null when it is no news. */
+    /**
+     * Combines the controller's response with the settings from the metadata. Returns null if the result is not new.
+     */
     @Nullable
     public Assign answered(PartitionImage image) {
         Assign known = latest;
@@ -49,7 +51,9 @@ public final class Assignment {
         return decided;
     }
 
-    /** Whether the metadata have come, with {@code assign}, as far as what was known before them. */
+    /**
+     * Whether the metadata, with {@code assign}, has caught up with a decision known from a response. True only once.
+     */
     public boolean isCaughtUpBy(Assign assign) {
         boolean caughtUp = aheadOfMetadata >= 0 && assign.image().partitionEpoch() >= aheadOfMetadata;
         if (caughtUp) aheadOfMetadata = -1;
@@ -57,10 +61,10 @@ public final class Assignment {
     }
 
     /**
-     * With fewer in sync nothing is committed. Not lowered by metadata that are older than the decision that is known:
-     * whoever that made eligible to lead must lack nothing.
+     * The {@code min.insync.replicas} to apply. Metadata older than the known decision cannot lower it, because the
+     * replicas that this decision made eligible to lead must have all committed records.
      *
-     * @param before what it was until now
+     * @param before the value applied so far
      */
     public int minInSync(TopicSettings settings, int before) {
         int asked = settings.minInsyncReplicas();

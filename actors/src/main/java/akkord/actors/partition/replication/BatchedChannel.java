@@ -23,9 +23,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a kind at a time for a whole node: when a follower goes, all its partitions ask at once, and what
- * comes while one request is under way goes together with the next. Bounded, since a replica asks for one thing at a
- * time.
+ * Batches a node's requests to the controller, with one request of each kind in flight. When a follower fails, all its
+ * partitions propose at once; proposals that arrive during a request share the next one. The queues are bounded, since
+ * a replica has one request pending at a time.
  */
 public final class BatchedChannel implements ControllerChannel {
 
@@ -35,13 +35,13 @@ public final class BatchedChannel implements ControllerChannel {
     private final Line<IsrChange> proposals;
     private final Line<ReplicaReport> reports;
 
-    /** By themselves: a controller of an earlier version does not answer, and others need not wait for that. */
+    /** Sent separately: an older controller does not answer them, and other reports must not wait for that. */
     private final Line<ReplicaReport> damages;
 
     /**
-     * @param nodeEpoch what the controller calls this process
-     * @param mayJoin whether the controller would let it, as far as is known here
-     * @param changesPerRequestMax so that neither a request nor its answer outgrows a frame between nodes
+     * @param nodeEpoch the epoch that the controller gave this process
+     * @param mayJoin whether the controller would accept a joining replica, as far as this node knows
+     * @param changesPerRequestMax keeps requests and responses within the frame size between nodes
      */
     public BatchedChannel(
             int nodeId,
@@ -60,7 +60,7 @@ public final class BatchedChannel implements ControllerChannel {
         this.damages = new Line<>(report);
     }
 
-    /** Who would be refused is left out, so that the others need not wait for it. */
+    /** Leaves out joining replicas that the controller would refuse, so that they do not delay the others. */
     @Override
     public CompletionStage<IsrChanged> propose(IsrChange change) {
         List<InSyncMember> named = change.newInSyncReplicas();
@@ -81,8 +81,8 @@ public final class BatchedChannel implements ControllerChannel {
     }
 
     /**
-     * As the controller would refuse it, but at once, also while there is none: a node that leaves still fetches, and
-     * as long as a proposal is open nothing is committed without those it names.
+     * Refuses as the controller would, but at once and even without a controller. A node that is shutting down still
+     * fetches, and a pending proposal would make commits wait for it.
      */
     private static CompletionStage<IsrChanged> refusedHere(IsrChange change) {
         Refusal why = new Refusal(ErrorCode.INELIGIBLE_REPLICA, "a node that would join is not up");

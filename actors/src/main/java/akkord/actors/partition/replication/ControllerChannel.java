@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * How the replicas of a node speak to the controller. Any thread. Each question completes with its outcome, and fails
- * when there was no answer: then the change may have been made or not.
+ * Sends the requests of a node's replicas to the controller. Thread-safe. A request fails if it gets no response; the
+ * change may then have been made or not.
  */
 public interface ControllerChannel {
 
-    /** For a node whose partitions have one replica each, which nobody reopens. */
+    /** For a node whose partitions have one replica each and are never reopened. */
     ControllerChannel NONE = new ControllerChannel() {
         @Override
         public CompletionStage<IsrChanged> propose(IsrChange change) {
@@ -29,9 +29,9 @@ public interface ControllerChannel {
         }
     };
 
-    /** A leader asks for other in-sync replicas. */
+    /** Proposes new in-sync replicas on behalf of a leader. */
     CompletionStage<IsrChanged> propose(IsrChange change);
 
-    /** A replica tells what has become of it. */
+    /** Reports a change in a replica's condition. */
     CompletionStage<IsrChanged> report(ReplicaReport report);
 }

@@ -8,16 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader sends: to be stored as it is, if it is whole and fits what the follower has. */
+/** Validates the batches that a follower has fetched, which it then stores unchanged. */
 public final class LeaderBatches {
 
     private LeaderBatches() {}
 
     /**
-     * What is wrong with these batches, from position to limit, or null: each must be whole with the right checksum,
-     * come behind the offset before, and be of no older epoch than the one before nor of a newer one than the
-     * leader's. Compaction may have left nothing of some offsets in between, but only where all is committed. A leader knows
-     * that of its own epoch; of what its predecessors wrote it may not have heard yet, and perhaps waits for this follower.
+     * Describes the first fault in the batches from position to limit, or returns null. Each batch must be whole, have
+     * a valid checksum and a higher offset than the previous one, and have an epoch between the previous batch's and
+     * the leader's. Compaction may leave gaps in the offsets, but only among committed records. That is checked only in
+     * the leader's own epoch: for earlier epochs its high watermark may be too low, and may be waiting for this
+     * follower.
      */
     public static @Nullable String fault(
             ByteBuffer bytes, long logEndOffset, int lastEpoch, int leaderEpoch, long highWatermark) {
@@ -50,7 +51,7 @@ public final class LeaderBatches {
                 && RecordBatch.lastOffset(bytes, at) >= offset;
     }
 
-    /** Cut where the leader epoch changes, because a log is told the epoch of what it appends. */
+    /** Splits the batches where the leader epoch changes, because one append to the log has one epoch. */
     public static List<ByteBuffer> byEpoch(ByteBuffer bytes) {
         List<ByteBuffer> runs = new ArrayList<>(1);
         int from = bytes.position();

@@ -2,10 +2,12 @@ package akkord.actors.partition.replication;
 
 import akkord.protocol.domain.TopicPartition;
 
-/** Who is told that a replica lacks what counted as stored: the node may die before the controller hears of it. */
+/**
+ * Remembers that a replica has lost stored records, in case the node dies before the controller has recorded the loss.
+ */
 public interface LostRecords {
 
-    /** For a node whose losses nobody asks about. */
+    /** Ignores losses. */
     LostRecords UNHEARD = new LostRecords() {
         @Override
         public long lost(TopicPartition partition) {
@@ -20,15 +22,15 @@ public interface LostRecords {
     };
 
     /**
-     * Until further notice, whoever starts on this node's data lacks some. Any thread; must be quick.
+     * Notes a loss, so that the next process on this node's data knows of it. Called from any thread; must be quick.
      *
-     * @return its number: what is recorded of an earlier loss of the partition says nothing of a later one
+     * @return the number of the loss, so that confirming an earlier loss does not clear a later one
      */
     long lost(TopicPartition partition);
 
-    /** The controller has recorded it. Any thread. */
+    /** The controller has recorded the loss. Called from any thread. */
     void lossIsRecorded(TopicPartition partition, long loss);
 
-    /** The controller counts on no replica of it here any more, with whatever losses. Any thread. */
+    /** The controller no longer relies on this node's replica, so its losses are irrelevant. Called from any thread. */
     void countsNoMore(TopicPartition partition);
 }

@@ -3,13 +3,13 @@ package akkord.actors.partition.replication;
 import akkord.protocol.replica.ReplicaFetchers;
 
 /**
- * What the replicas of a node need of other nodes.
+ * The connections of a node's replicas to other nodes.
  *
- * @param fetchers bring a follower its leader's records
- * @param controller hears what a leader finds out about its followers, and what becomes of a replica
+ * @param fetchers fetch the leaders' records for followers
+ * @param controller takes proposals of in-sync replicas and reports on replicas
  */
 public record Replication(ReplicaFetchers fetchers, ControllerChannel controller) {
 
-    /** A node by itself. */
+    /** For a standalone node. */
     public static final Replication NONE = new Replication(ReplicaFetchers.NONE, ControllerChannel.NONE);
 }

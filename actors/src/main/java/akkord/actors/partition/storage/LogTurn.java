@@ -9,8 +9,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A step of work in the background that changes a log, and so has to be done by the log's actor. Either the actor does it, or
- * whoever waits is told that nobody will: never both.
+ * A step of background work that changes a log, and so must run on the log's actor. Either the actor runs it or the
+ * waiting thread gets an exception, never both.
  */
 public final class LogTurn<T> {
 
@@ -24,7 +24,7 @@ public final class LogTurn<T> {
         this.step = step;
     }
 
-    /** By the actor, while the log is open. */
+    /** Runs the step. Called by the actor while the log is open. */
     public void take(long lastStableOffset) {
         if (!decided.compareAndSet(false, true)) return;
         try {
@@ -32,18 +32,21 @@ public final class LogTurn<T> {
         } catch (IOException | RuntimeException failed) {
             done.completeExceptionally(failed);
         } catch (Error fatal) {
-            // the actor ends by this, and nobody else would tell whoever waits
+            // The error stops the actor, so the waiting thread must be notified here.
             done.completeExceptionally(fatal);
             throw fatal;
         }
     }
 
-    /** By the actor, when the log is not open. */
+    /** Fails the step. Called by the actor when the log is not open. */
     public void refuse() {
         if (decided.compareAndSet(false, true)) done.completeExceptionally(new IOException("the log is not open"));
     }
 
-    /** In the background. Who has waited for long gives up, unless the step has begun by then: its outcome must be known. */
+    /**
+     * Waits for the result on the background thread. Times out only if the step has not started, since its outcome must
+     * be known.
+     */
     public T await() throws IOException {
         while (true) {
             try {

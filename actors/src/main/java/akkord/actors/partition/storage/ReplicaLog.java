@@ -11,20 +11,19 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a replica needs of its segment log. Only the replica's actor calls it, but for {@link #reader()}, which
- * any thread may use. Every method may block.
+ * A replica's interface to its segment log. Only the replica's actor calls it, except for {@link #reader()}, which any
+ * thread may use. Every method may block.
  */
 public interface ReplicaLog {
 
-    /** Where its files are. */
     Path folder();
 
     LogReader reader();
 
-    /** The idempotent producers of this log. What is staged in it is kept or taken back by {@link #append}. */
+    /** The state of this log's idempotent producers. {@link #append} commits or rolls back the staged changes. */
     ProducerTable producers();
 
-    /** Writes down what is known of the producers, if that is news; trouble with it costs a later start time only. */
+    /** Checkpoints the producer state if it has changed. A failure only slows down the next start. */
     void checkpointProducers();
 
     long logStartOffset();
@@ -43,28 +42,34 @@ public interface ReplicaLog {
     /** The leader epoch of the last batch, -1 if there never was one. */
     int lastEpoch();
 
-    /** Cuts everything at and behind {@code offset}, with the batch that holds it. Returns the new end. */
+    /** Truncates the log from the batch that contains {@code offset}. Returns the new log end offset. */
     long truncateTo(long offset) throws IOException;
 
     /** Empties the log; the next record gets {@code offset}. */
     void restartAt(long offset) throws IOException;
 
-    /** Forces everything below {@code upToOffset} to the disk, together with whatever else waits for that. */
+    /** Flushes all records below {@code upToOffset}, together with other pending flushes. */
     CompletionStage<Long> flush(long upToOffset);
 
-    /** Completes when a flush, also one that nobody waits for, or the log's folder has failed: it takes no more writes then. */
+    /**
+     * Completes when any flush, including a background one, or the log's folder has failed. The log then accepts no
+     * more writes.
+     */
     CompletionStage<IOException> failure();
 
-    /** Drops what lies below {@code offset}. Returns the new start. */
+    /** Deletes the records below {@code offset}. Returns the new log start offset. */
     long advanceLogStart(long offset) throws IOException;
 
-    /** Retention and rolling by age. Nothing at or above {@code lastStableOffset} goes. Returns segments deleted. */
+    /**
+     * Applies retention and rolls by age. Deletes nothing at or above {@code lastStableOffset}. Returns the number of
+     * deleted segments.
+     */
     int clean(long nowMillis, long lastStableOffset) throws IOException;
 
     /** How far this log is compacted. */
     CompactionProgress compactionProgress();
 
-    /** Whether so many bytes more would fit on its disk; found out by writing as many, and taking them away again. */
+    /** Whether {@code bytes} more would fit on the disk, tested by writing and removing that many. */
     boolean hasSpaceFor(long bytes);
 
     void updateSettings(TopicSettings settings);

@@ -20,36 +20,36 @@ public interface ReplicaLogs {
      */
     ReplicaLog open(TopicPartition partition, TopicId topicId, TopicSettings settings) throws IOException;
 
-    /** Removes the files of a log that is not open, whatever their state; none is fine. */
+    /** Deletes the files of a closed log, whatever their state. Does nothing if there are none. */
     void deleteFiles(TopicPartition partition) throws IOException;
 
     /**
-     * Keeps the files of a damaged log that is not open out of the way: the next {@link #open} finds an empty one. What is set aside
-     * already stays, and a copy of it that is damaged before it is complete goes. Returns how many bytes are set aside.
+     * Moves the files of a closed, damaged log aside, so that the next {@link #open} finds an empty log. If a log is
+     * already set aside, it stays, and its incomplete, damaged copy is deleted. Returns the number of bytes set aside.
      */
     long setAside(TopicPartition partition, TopicId topicId) throws IOException;
 
     boolean isSetAside(TopicPartition partition, TopicId topicId);
 
-    /** Removes what was set aside. Returns how many bytes that were. */
+    /** Deletes the log that was set aside. Returns its size in bytes. */
     long dropSetAside(TopicPartition partition, TopicId topicId) throws IOException;
 
-    /** What was set aside may be all that is left of some records: it stays. Returns where. */
+    /** Keeps the log that was set aside for good, since it may hold the only copy of some records. Returns its path. */
     Path keepSetAside(TopicPartition partition, TopicId topicId) throws IOException;
 
-    /** Begins to look through all logs for damage, in the background. */
+    /** Starts scanning all logs for damage in the background. */
     void scrub(ScrubSettings settings, DamageListener findings);
 
-    /** Remembers of every log how far it is safe, so that a restart need not look below that. */
+    /** Checkpoints every log's recovery point, below which a restart need not check it. */
     void checkpoint() throws IOException;
 
     /** The compaction of each log that is open and whose topic wants it. */
     List<LogCompaction> compacted();
 
-    /** How far its log was known to be committed when that was last written down; 0 if never. */
+    /** The partition's last checkpointed high watermark; 0 if there is none. */
     long highWatermark(TopicPartition partition);
 
-    /** To be written down with the next {@link #writeHighWatermarks}. */
+    /** Stores the offset for the next {@link #writeHighWatermarks}. */
     void noteHighWatermark(TopicPartition partition, long offset);
 
     void writeHighWatermarks() throws IOException;

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 /** The logs in a node's folders. */
 public record SegmentLogs(NodeLogs logs) implements ReplicaLogs {
 
-    /** Those of a node with a single folder. */
+    /** For a node with a single folder. */
     public SegmentLogs(LogEnvironment environment) {
         this(NodeLogs.of(environment));
     }

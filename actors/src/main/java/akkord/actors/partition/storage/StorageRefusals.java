@@ -9,7 +9,7 @@ import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What a failing disk means to those who wait, in sentences. */
+/** The errors that clients get for storage failures. */
 public final class StorageRefusals {
 
     private StorageRefusals() {}
@@ -26,7 +26,7 @@ public final class StorageRefusals {
         return storage(partition + " is offline, its log cannot be opened: " + cause.getMessage());
     }
 
-    /** After a failed flush nobody knows what is on the disk: the kernel may have dropped the pages. */
+    /** After a failed flush the contents of the disk are unknown: the kernel may have dropped the pages. */
     public static Refusal cannotFlush(TopicPartition partition, Path folder, Throwable cause) {
         if (cause instanceof FolderFailedException) return storage(partition + " is offline: " + cause.getMessage());
         return storage(partition + " is offline, " + folder + " could not be flushed to the disk: " + cause
