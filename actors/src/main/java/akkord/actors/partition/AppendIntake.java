@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akkord.actors.partition.append.PendingAppend;
@@ -130,7 +131,7 @@ final class AppendIntake {
         PreparationQueue preparations = unwritten.preparations;
         for (PendingAppend ready = preparations.takeReady(); ready != null; ready = preparations.takeReady())
             admitInTurn(ready);
-        ActorRef<Object> self = replica.actor.getSelf();
+        ActorRef<PartitionMessage> self = replica.actor.getSelf();
         preparations.prepareNext(
                 preparationThreads(),
                 replica.context.nowMillis(),

@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akkord.actors.partition.replication.LeaderBatches;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.partition.PartitionCommand.Append;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockingMessages {
 
     private final Replica replica;
-    private final Deque<Object> waiting = new ArrayDeque<>(0);
+    private final Deque<PartitionMessage> waiting = new ArrayDeque<>(0);
 
     BlockingMessages(Replica replica) {
         this.replica = replica;
@@ -30,7 +31,7 @@ final class BlockingMessages {
 
     /** Returns the message to handle now, or null if there is none yet. */
     @Nullable
-    Object next(Object message) {
+    PartitionMessage next(PartitionMessage message) {
         if (message == OwnMessage.BlockingTurn.BLOCKING_TURN) return first();
         if (waiting.isEmpty() && !PartitionThreads.onEventLoop()) return message;
         if (!mayBlock(message)) return message;
@@ -46,12 +47,12 @@ final class BlockingMessages {
      * Takes the first deferred message. On an event loop it resends {@code BlockingTurn} instead, until the actor is
      * scheduled on a pool thread.
      */
-    private @Nullable Object first() {
+    private @Nullable PartitionMessage first() {
         if (PartitionThreads.onEventLoop()) {
             turn();
             return null;
         }
-        Object message = waiting.remove();
+        PartitionMessage message = waiting.remove();
         if (waiting.isEmpty()) PartitionThreads.blockingMessageHasThread();
         else turn();
         return message;
@@ -70,7 +71,7 @@ final class BlockingMessages {
     }
 
     /** A message counts as blocking unless it is known to be quick: switching threads costs little. */
-    private boolean mayBlock(Object message) {
+    private boolean mayBlock(PartitionMessage message) {
         ReplicaLog log = replica.log.get();
         if (log == null) return !(message instanceof Append);
         boolean writes = message == OwnMessage.WriteNow.WRITE_NOW

@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.core.ReplicaEvent;
@@ -24,7 +25,7 @@ final class Closing extends Phase {
     }
 
     /** Closes or deletes at once, answers, and lingers. */
-    static Behavior<Object> begin(ReplicaLifecycle lifecycle, Close close) {
+    static Behavior<PartitionMessage> begin(ReplicaLifecycle lifecycle, Close close) {
         Replica replica = lifecycle.replica;
         Closing closing = new Closing(lifecycle);
         if (!close.deleteFiles()) closeLog(replica);
@@ -72,24 +73,24 @@ final class Closing extends Phase {
     }
 
     @Override
-    Behavior<Object> onAssign(Assign assign) {
+    Behavior<PartitionMessage> onAssign(Assign assign) {
         return Opening.open(lifecycle, assign);
     }
 
     @Override
-    Behavior<Object> onClose(Close close) {
+    Behavior<PartitionMessage> onClose(Close close) {
         if (close.deleteFiles()) dismiss();
         Replies.send(close.replyTo(), Closed.CLOSED);
         return this;
     }
 
     @Override
-    Behavior<Object> onLingerOver() {
+    Behavior<PartitionMessage> onLingerOver() {
         return Behaviors.stopped();
     }
 
     @Override
-    Behavior<Object> onStopWithShard() {
+    Behavior<PartitionMessage> onStopWithShard() {
         return Behaviors.stopped();
     }
 

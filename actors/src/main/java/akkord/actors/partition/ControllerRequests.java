@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.core.ReplicaEffect.ProposeIsr;
 import akkord.actors.partition.core.ReplicaEffect.ReportDamage;
@@ -27,7 +28,7 @@ final class ControllerRequests {
     private final PartitionContext context;
     private final TopicPartition partition;
     private final Assignment assignment;
-    private final ActorRef<Object> self;
+    private final ActorRef<PartitionMessage> self;
 
     /** The partition epoch in which a failure was last reported, and when that report may be repeated. */
     private int failureReportedInEpoch = -1;
@@ -35,7 +36,7 @@ final class ControllerRequests {
     private long repeatFailureAtMillis = Long.MIN_VALUE;
 
     ControllerRequests(
-            PartitionContext context, TopicPartition partition, Assignment assignment, ActorRef<Object> self) {
+            PartitionContext context, TopicPartition partition, Assignment assignment, ActorRef<PartitionMessage> self) {
         this.context = context;
         this.partition = partition;
         this.assignment = assignment;

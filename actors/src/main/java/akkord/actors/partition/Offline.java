@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
@@ -34,7 +35,7 @@ final class Offline extends Phase {
      *
      * @param retry whether to try reopening the log periodically
      */
-    static Behavior<Object> enter(ReplicaLifecycle lifecycle, Refusal why, boolean retry) {
+    static Behavior<PartitionMessage> enter(ReplicaLifecycle lifecycle, Refusal why, boolean retry) {
         Replica replica = lifecycle.replica;
         boolean news = !lifecycle.isOffline();
         replica.stopServing(why);
@@ -45,26 +46,26 @@ final class Offline extends Phase {
         return lifecycle.become(PartitionPhase.OFFLINE, why.message(), new Offline(lifecycle, retry));
     }
 
-    static Behavior<Object> damaged(ReplicaLifecycle lifecycle, DamagedLogException damaged) {
+    static Behavior<PartitionMessage> damaged(ReplicaLifecycle lifecycle, DamagedLogException damaged) {
         return damaged(lifecycle, String.valueOf(damaged.getMessage()));
     }
 
     /** @param what describes the damage and its location */
-    static Behavior<Object> damaged(ReplicaLifecycle lifecycle, String what) {
-        Behavior<Object> offline = enter(lifecycle, StorageRefusals.damaged(lifecycle.replica.partition, what), false);
+    static Behavior<PartitionMessage> damaged(ReplicaLifecycle lifecycle, String what) {
+        Behavior<PartitionMessage> offline = enter(lifecycle, StorageRefusals.damaged(lifecycle.replica.partition, what), false);
         lifecycle.repair.found(what);
         return offline;
     }
 
     /** A file operation has failed. */
-    static Behavior<Object> unusable(ReplicaLifecycle lifecycle, IOException trouble) {
+    static Behavior<PartitionMessage> unusable(ReplicaLifecycle lifecycle, IOException trouble) {
         Replica replica = lifecycle.replica;
         return trouble instanceof DamagedLogException damaged
                 ? damaged(lifecycle, damaged)
                 : enter(lifecycle, StorageRefusals.cannotOpen(replica.partition, trouble), true);
     }
 
-    static Behavior<Object> failed(ReplicaLifecycle lifecycle, RuntimeException unexpected) {
+    static Behavior<PartitionMessage> failed(ReplicaLifecycle lifecycle, RuntimeException unexpected) {
         Replica replica = lifecycle.replica;
         LOG.atError()
                 .addKeyValue("partition", replica.partition)
@@ -75,7 +76,7 @@ final class Offline extends Phase {
 
     /** Stores the assignment until the log can be opened. */
     @Override
-    Behavior<Object> onAssign(Assign assign) {
+    Behavior<PartitionMessage> onAssign(Assign assign) {
         boolean caughtUp = replica.assignment.isCaughtUpBy(assign);
         if (caughtUp || replica.assignment.isNews(assign)) replica.assignment.take(assign);
         replica.controller.reportFailure(ReplicaNews.OFFLINE);
@@ -84,7 +85,7 @@ final class Offline extends Phase {
     }
 
     @Override
-    Behavior<Object> onSweep(OwnMessage.Sweep due) {
+    Behavior<PartitionMessage> onSweep(OwnMessage.Sweep due) {
         Assign assigned = replica.assignment.latest();
         replica.controller.reportFailure(ReplicaNews.OFFLINE);
         lifecycle.repair.goOn();
@@ -93,13 +94,13 @@ final class Offline extends Phase {
     }
 
     @Override
-    Behavior<Object> onDamageAnswered(OwnMessage.DamageAnswered answered) {
+    Behavior<PartitionMessage> onDamageAnswered(OwnMessage.DamageAnswered answered) {
         Assign decided = lifecycle.repair.answered(answered.decided());
         return decided == null ? this : Opening.copyAnew(lifecycle, decided);
     }
 
     @Override
-    Behavior<Object> onClose(Close close) {
+    Behavior<PartitionMessage> onClose(Close close) {
         return Closing.begin(lifecycle, close);
     }
 

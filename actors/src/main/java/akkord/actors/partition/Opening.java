@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.core.ReplicaEvent;
@@ -20,12 +21,12 @@ final class Opening extends Phase {
         super(lifecycle);
     }
 
-    static Behavior<Object> first(ReplicaLifecycle lifecycle) {
+    static Behavior<PartitionMessage> first(ReplicaLifecycle lifecycle) {
         return new Opening(lifecycle);
     }
 
     /** Opens the log for {@code assign}; blocks as long as recovery takes. */
-    static Behavior<Object> open(ReplicaLifecycle lifecycle, Assign assign) {
+    static Behavior<PartitionMessage> open(ReplicaLifecycle lifecycle, Assign assign) {
         Replica replica = lifecycle.replica;
         replica.assignment.take(assign);
         BrokerSettings defaults = replica.context.brokerSettings().now();
@@ -51,14 +52,14 @@ final class Opening extends Phase {
     }
 
     /** Sets a damaged log aside, and opens an empty one that is filled from the leader. */
-    static Behavior<Object> copyAnew(ReplicaLifecycle lifecycle, Assign decided) {
+    static Behavior<PartitionMessage> copyAnew(ReplicaLifecycle lifecycle, Assign decided) {
         String damage = lifecycle.repair.closeDamagedLog();
         lifecycle.forgetState();
         try {
             lifecycle.repair.setAside(decided, damage);
         } catch (IOException trouble) {
             lifecycle.replica.assignment.take(decided);
-            Behavior<Object> offline = Offline.unusable(lifecycle, trouble);
+            Behavior<PartitionMessage> offline = Offline.unusable(lifecycle, trouble);
             lifecycle.repair.stillDamaged(damage);
             return offline;
         }
@@ -66,17 +67,17 @@ final class Opening extends Phase {
     }
 
     @Override
-    Behavior<Object> onAssign(Assign assign) {
+    Behavior<PartitionMessage> onAssign(Assign assign) {
         return open(lifecycle, assign);
     }
 
     @Override
-    Behavior<Object> onClose(Close close) {
+    Behavior<PartitionMessage> onClose(Close close) {
         return Closing.begin(lifecycle, close);
     }
 
     @Override
-    Behavior<Object> onStopWithShard() {
+    Behavior<PartitionMessage> onStopWithShard() {
         return Behaviors.stopped();
     }
 

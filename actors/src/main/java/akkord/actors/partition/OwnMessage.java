@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akkord.actors.partition.append.JoiningProducers;
 import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.Preparation;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Messages that a replica's actor gets from itself, or from the node's housekeeping and compactor. They never leave the
  * node.
  */
-sealed interface OwnMessage {
+sealed interface OwnMessage extends PartitionMessage.Internal {
 
     /** Writes the queued appends. Arrives after every append that was already in the mailbox. */
     enum WriteNow implements OwnMessage {

@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.DispatcherSelector;
@@ -25,7 +26,7 @@ public final class Partition {
 
     /** A replica that opens its log when it is first assigned. */
     public static Behavior<PartitionCommand> create(PartitionContext context, TopicPartition partition) {
-        return Behaviors.<Object>setup(actor -> {
+        return Behaviors.<PartitionMessage>setup(actor -> {
                     ReplicaLifecycle lifecycle = new ReplicaLifecycle(new Replica(context, partition, actor));
                     return Behaviors.intercept(() -> new FailureGuard(lifecycle), Opening.first(lifecycle));
                 })
@@ -36,22 +37,22 @@ public final class Partition {
      * On an unexpected exception, logs it, refuses all waiting requests and takes the replica offline. The log is later
      * reopened as after a crash. Akka's own restart would lose the waiting requests and the assignment.
      */
-    private static final class FailureGuard extends BehaviorInterceptor<Object, Object> {
+    private static final class FailureGuard extends BehaviorInterceptor<PartitionMessage, PartitionMessage> {
 
         private final ReplicaLifecycle lifecycle;
         private final BlockingMessages blocking;
 
         FailureGuard(ReplicaLifecycle lifecycle) {
-            super(Object.class);
+            super(PartitionMessage.class);
             this.lifecycle = lifecycle;
             this.blocking = new BlockingMessages(lifecycle.replica);
         }
 
         @Override
-        public Behavior<Object> aroundReceive(
-                TypedActorContext<Object> ctx, Object message, ReceiveTarget<Object> target) {
+        public Behavior<PartitionMessage> aroundReceive(
+                TypedActorContext<PartitionMessage> ctx, PartitionMessage message, ReceiveTarget<PartitionMessage> target) {
             try {
-                Object now = blocking.next(message);
+                PartitionMessage now = blocking.next(message);
                 return now == null ? Behaviors.same() : target.apply(ctx, now);
             } catch (UncheckedIOException trouble) {
                 return Offline.unusable(lifecycle, Objects.requireNonNull(trouble.getCause()));
@@ -61,8 +62,8 @@ public final class Partition {
         }
 
         @Override
-        public Behavior<Object> aroundSignal(
-                TypedActorContext<Object> ctx, Signal signal, SignalTarget<Object> target) {
+        public Behavior<PartitionMessage> aroundSignal(
+                TypedActorContext<PartitionMessage> ctx, Signal signal, SignalTarget<PartitionMessage> target) {
             if (signal == PostStop.instance()) blocking.stopped();
             return target.apply(ctx, signal);
         }

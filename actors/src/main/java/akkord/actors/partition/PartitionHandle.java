@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.CompactionProgress;
@@ -11,7 +12,7 @@ import akkord.protocol.partition.PartitionView;
 /** A replica's entry in the node's registry: its actor and its latest view. */
 final class PartitionHandle implements LocalPartition {
 
-    private final ActorRef<Object> self;
+    private final ActorRef<PartitionMessage> self;
     private final ActorRef<PartitionCommand> actor;
     private final PartitionRegistry registry;
     private volatile PartitionView view;
@@ -19,7 +20,7 @@ final class PartitionHandle implements LocalPartition {
     private volatile CompactionProgress ownCompaction = CompactionProgress.NONE;
     private volatile CompactionProgress compaction = CompactionProgress.NONE;
 
-    PartitionHandle(ActorRef<Object> self, PartitionView view, PartitionRegistry registry) {
+    PartitionHandle(ActorRef<PartitionMessage> self, PartitionView view, PartitionRegistry registry) {
         this.registry = registry;
         this.self = self;
         this.actor = self.narrow();

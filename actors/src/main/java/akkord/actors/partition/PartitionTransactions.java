@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.append.JoiningProducers;
 import akkord.actors.partition.append.JoiningProducers.Question;
@@ -86,7 +87,7 @@ final class PartitionTransactions {
                 question.epoch(),
                 List.of(here),
                 !question.transactional().joins());
-        ActorRef<Object> self = replica.actor.getSelf();
+        ActorRef<PartitionMessage> self = replica.actor.getSelf();
         replica.context
                 .transactions()
                 .get()

@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -36,7 +37,7 @@ import java.util.List;
  * The message handlers of all phases of a replica. The defaults are those of a replica that is not serving: they refuse
  * with {@link #refusal()}, complete a fetch, or ignore the message. Every request is answered in every phase.
  */
-abstract class Phase extends AbstractBehavior<Object> {
+abstract class Phase extends AbstractBehavior<PartitionMessage> {
 
     final ReplicaLifecycle lifecycle;
     final Replica replica;
@@ -48,7 +49,7 @@ abstract class Phase extends AbstractBehavior<Object> {
     }
 
     @Override
-    public final Receive<Object> createReceive() {
+    public final Receive<PartitionMessage> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Append.class, this::onAppend)
                 .onMessage(OwnMessage.WriteNow.class, now -> onWriteNow())
@@ -91,23 +92,23 @@ abstract class Phase extends AbstractBehavior<Object> {
     /** The error with which this phase refuses requests. */
     abstract Refusal refusal();
 
-    abstract Behavior<Object> onAssign(Assign assign);
+    abstract Behavior<PartitionMessage> onAssign(Assign assign);
 
-    abstract Behavior<Object> onClose(Close close);
+    abstract Behavior<PartitionMessage> onClose(Close close);
 
     /** Closes and lingers as usual. Phases in which the replica is not registered override this to stop at once. */
-    Behavior<Object> onStopWithShard() {
+    Behavior<PartitionMessage> onStopWithShard() {
         return onClose(new Close(false, closed -> {}));
     }
 
-    Behavior<Object> onAppend(Append append) {
+    Behavior<PartitionMessage> onAppend(Append append) {
         PendingAppend pending = new PendingAppend(append).countedIn(replica.traffic());
         pending.refuse(refusal());
         pending.release();
         return this;
     }
 
-    Behavior<Object> onAwaitRecords(AwaitRecords await) {
+    Behavior<PartitionMessage> onAwaitRecords(AwaitRecords await) {
         replica.readers.await(await, replica.state());
         return this;
     }
@@ -127,131 +128,131 @@ abstract class Phase extends AbstractBehavior<Object> {
     }
 
     /** Releases the records unused. */
-    Behavior<Object> onReplicaRecords(ReplicaRecords records) {
+    Behavior<PartitionMessage> onReplicaRecords(ReplicaRecords records) {
         records.batches().release().run();
         return this;
     }
 
-    Behavior<Object> onDiverged(Diverged diverged) {
+    Behavior<PartitionMessage> onDiverged(Diverged diverged) {
         return this;
     }
 
-    Behavior<Object> onFollowFailed(FollowFailed failed) {
+    Behavior<PartitionMessage> onFollowFailed(FollowFailed failed) {
         return this;
     }
 
-    Behavior<Object> onFollowAgain(OwnMessage.FollowAgain again) {
+    Behavior<PartitionMessage> onFollowAgain(OwnMessage.FollowAgain again) {
         return this;
     }
 
-    Behavior<Object> onIsrAnswered(OwnMessage.IsrAnswered answered) {
+    Behavior<PartitionMessage> onIsrAnswered(OwnMessage.IsrAnswered answered) {
         return this;
     }
 
     /** Ignored: a replica reports again when its log is next opened. */
-    Behavior<Object> onReturnAnswered(OwnMessage.ReturnAnswered answered) {
+    Behavior<PartitionMessage> onReturnAnswered(OwnMessage.ReturnAnswered answered) {
         return this;
     }
 
     /** A replication event that concerns only the core. */
-    Behavior<Object> onReplicaEvent(ReplicaEvent event) {
+    Behavior<PartitionMessage> onReplicaEvent(ReplicaEvent event) {
         return this;
     }
 
-    private Behavior<Object> onLookForSpace() {
+    private Behavior<PartitionMessage> onLookForSpace() {
         lifecycle.space.look();
         return this;
     }
 
-    private Behavior<Object> onAwaitCommitted(AwaitCommitted await) {
+    private Behavior<PartitionMessage> onAwaitCommitted(AwaitCommitted await) {
         replica.readers.awaitCommitted(await, replica.state());
         return this;
     }
 
-    private Behavior<Object> onAwaitLogEnd(AwaitLogEnd await) {
+    private Behavior<PartitionMessage> onAwaitLogEnd(AwaitLogEnd await) {
         replica.readers.awaitLogEnd(await, replica.state());
         return this;
     }
 
-    Behavior<Object> onDeleteRecords(DeleteRecords delete) {
+    Behavior<PartitionMessage> onDeleteRecords(DeleteRecords delete) {
         long start = replica.state().logStartOffset();
         Replies.send(delete.replyTo(), new DeleteRecordsResult(start, refusal()));
         return this;
     }
 
-    Behavior<Object> onEndTransaction(EndTransaction end) {
+    Behavior<PartitionMessage> onEndTransaction(EndTransaction end) {
         Replies.send(end.replyTo(), new TransactionEnded(refusal()));
         return this;
     }
 
-    Behavior<Object> onDescribeProducers(DescribeProducers describe) {
+    Behavior<PartitionMessage> onDescribeProducers(DescribeProducers describe) {
         Replies.send(describe.replyTo(), new ProducersResult(List.of(), refusal()));
         return this;
     }
 
-    Behavior<Object> onWriteNow() {
+    Behavior<PartitionMessage> onWriteNow() {
         return this;
     }
 
     /** Ignored: the append was refused when the replica stopped serving. */
-    Behavior<Object> onPrepared(OwnMessage.Prepared prepared) {
+    Behavior<PartitionMessage> onPrepared(OwnMessage.Prepared prepared) {
         return this;
     }
 
     /** Ignored: the waiting appends were refused when the replica stopped serving. */
-    Behavior<Object> onJoined(OwnMessage.Joined joined) {
+    Behavior<PartitionMessage> onJoined(OwnMessage.Joined joined) {
         return this;
     }
 
-    Behavior<Object> onFlushDone(OwnMessage.FlushDone done) {
+    Behavior<PartitionMessage> onFlushDone(OwnMessage.FlushDone done) {
         return this;
     }
 
-    Behavior<Object> onWake() {
+    Behavior<PartitionMessage> onWake() {
         return this;
     }
 
-    Behavior<Object> onSweep(OwnMessage.Sweep due) {
+    Behavior<PartitionMessage> onSweep(OwnMessage.Sweep due) {
         return this;
     }
 
-    Behavior<Object> onBackground(LogTurn<?> turn) {
+    Behavior<PartitionMessage> onBackground(LogTurn<?> turn) {
         turn.refuse();
         return this;
     }
 
     /** Ignored: the settings are read when the log is opened. */
-    Behavior<Object> onSettingsChanged() {
+    Behavior<PartitionMessage> onSettingsChanged() {
         return this;
     }
 
     /** Ignored: the log stays in its folder. */
-    Behavior<Object> onMoveLog(MoveLog move) {
+    Behavior<PartitionMessage> onMoveLog(MoveLog move) {
         return this;
     }
 
-    Behavior<Object> onLogCopied(OwnMessage.LogCopied copied) {
+    Behavior<PartitionMessage> onLogCopied(OwnMessage.LogCopied copied) {
         return this;
     }
 
-    Behavior<Object> onReportDamage(ReportDamage damage) {
+    Behavior<PartitionMessage> onReportDamage(ReportDamage damage) {
         return this;
     }
 
-    Behavior<Object> onReportBadBatch(ReportBadBatch bad) {
+    Behavior<PartitionMessage> onReportBadBatch(ReportBadBatch bad) {
         return this;
     }
 
     /** Ignored: a closed replica needs no repair. */
-    Behavior<Object> onDamageAnswered(OwnMessage.DamageAnswered answered) {
+    Behavior<PartitionMessage> onDamageAnswered(OwnMessage.DamageAnswered answered) {
         return this;
     }
 
-    Behavior<Object> onLingerOver() {
+    Behavior<PartitionMessage> onLingerOver() {
         return this;
     }
 
-    private Behavior<Object> onPostStop() {
+    private Behavior<PartitionMessage> onPostStop() {
         Closing.stopped(lifecycle);
         return this;
     }

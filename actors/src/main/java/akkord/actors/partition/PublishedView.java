@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaState;
@@ -18,7 +19,7 @@ final class PublishedView {
     private final PartitionHandle handle;
     private int lastLedEpoch = -1;
 
-    PublishedView(TopicPartition partition, PartitionRegistry registry, ActorRef<Object> self, ReplicaCore core) {
+    PublishedView(TopicPartition partition, PartitionRegistry registry, ActorRef<PartitionMessage> self, ReplicaCore core) {
         this.partition = partition;
         this.registry = registry;
         this.handle = new PartitionHandle(self, view(core, 0, TopicId.ZERO, null), registry);

@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.javadsl.ActorContext;
 import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaEffect;
@@ -34,7 +35,7 @@ final class Replica {
 
     final PartitionContext context;
     final TopicPartition partition;
-    final ActorContext<Object> actor;
+    final ActorContext<PartitionMessage> actor;
     final Assignment assignment = new Assignment();
     final CurrentLog log;
     final PublishedView view;
@@ -45,7 +46,7 @@ final class Replica {
     private final WakeTimer timer;
     private ReplicaCore core;
 
-    Replica(PartitionContext context, TopicPartition partition, ActorContext<Object> actor) {
+    Replica(PartitionContext context, TopicPartition partition, ActorContext<PartitionMessage> actor) {
         this.context = context;
         this.partition = partition;
         this.actor = actor;

@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,7 @@ final class ReplicaLifecycle {
     }
 
     /** The one place where the phase changes. */
-    Behavior<Object> become(PartitionPhase next, String why, Behavior<Object> behavior) {
+    Behavior<PartitionMessage> become(PartitionPhase next, String why, Behavior<PartitionMessage> behavior) {
         LOG.atDebug()
                 .addKeyValue("partition", replica.partition)
                 .addKeyValue("from", phase)

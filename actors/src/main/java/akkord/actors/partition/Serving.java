@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.LogTurn;
@@ -55,7 +56,7 @@ final class Serving extends Phase {
     // Producers
 
     @Override
-    Behavior<Object> onAppend(Append append) {
+    Behavior<PartitionMessage> onAppend(Append append) {
         try {
             appends.take(append);
             return this;
@@ -65,7 +66,7 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onPrepared(OwnMessage.Prepared prepared) {
+    Behavior<PartitionMessage> onPrepared(OwnMessage.Prepared prepared) {
         try {
             appends.takePrepared(prepared.append(), prepared.outcome());
             return this;
@@ -75,7 +76,7 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onJoined(OwnMessage.Joined joined) {
+    Behavior<PartitionMessage> onJoined(OwnMessage.Joined joined) {
         try {
             appends.takeJoined(joined);
             return this;
@@ -85,7 +86,7 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onEndTransaction(EndTransaction end) {
+    Behavior<PartitionMessage> onEndTransaction(EndTransaction end) {
         try {
             appends.endTransaction(end);
             return this;
@@ -95,12 +96,12 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onWriteNow() {
+    Behavior<PartitionMessage> onWriteNow() {
         return write();
     }
 
     /** Writes the queued appends. Returns another phase if the log turns out to be damaged. */
-    private Behavior<Object> write() {
+    private Behavior<PartitionMessage> write() {
         try {
             appends.write();
             return this;
@@ -110,7 +111,7 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onDescribeProducers(DescribeProducers describe) {
+    Behavior<PartitionMessage> onDescribeProducers(DescribeProducers describe) {
         Replies.send(describe.replyTo(), KnownProducers.of(log.producers()));
         return this;
     }
@@ -118,7 +119,7 @@ final class Serving extends Phase {
     // Other replicas
 
     @Override
-    Behavior<Object> onReplicaRecords(ReplicaRecords records) {
+    Behavior<PartitionMessage> onReplicaRecords(ReplicaRecords records) {
         try {
             follower.onRecords(records);
             return this;
@@ -128,25 +129,25 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onDiverged(Diverged diverged) {
+    Behavior<PartitionMessage> onDiverged(Diverged diverged) {
         follower.onDiverged(diverged);
         return this;
     }
 
     @Override
-    Behavior<Object> onFollowFailed(FollowFailed failed) {
+    Behavior<PartitionMessage> onFollowFailed(FollowFailed failed) {
         replica.step(new ReplicaEvent.FollowFailed(failed.position()));
         return this;
     }
 
     @Override
-    Behavior<Object> onFollowAgain(OwnMessage.FollowAgain again) {
+    Behavior<PartitionMessage> onFollowAgain(OwnMessage.FollowAgain again) {
         follower.onAgain(again);
         return this;
     }
 
     @Override
-    Behavior<Object> onReplicaEvent(ReplicaEvent event) {
+    Behavior<PartitionMessage> onReplicaEvent(ReplicaEvent event) {
         replica.step(event);
         return this;
     }
@@ -154,7 +155,7 @@ final class Serving extends Phase {
     // Decisions of the controller
 
     @Override
-    Behavior<Object> onAssign(Assign assign) {
+    Behavior<PartitionMessage> onAssign(Assign assign) {
         boolean asksForLess = replica.assignment.isCaughtUpBy(assign)
                 && settings.minInsyncReplicas() < replica.state().minInsyncReplicas();
         return asksForLess || replica.assignment.isNews(assign) ? take(assign) : this;
@@ -162,7 +163,7 @@ final class Serving extends Phase {
 
     /** An accepted proposal is applied like an assignment, before it arrives with the metadata. */
     @Override
-    Behavior<Object> onIsrAnswered(OwnMessage.IsrAnswered answered) {
+    Behavior<PartitionMessage> onIsrAnswered(OwnMessage.IsrAnswered answered) {
         IsrChanged outcome = answered.outcome();
         if (outcome != null && outcome.image() != null)
             return replica.core().mayTakeAnswer(answered.minInsyncReplicas()) ? takeDecided(outcome.image()) : this;
@@ -177,26 +178,26 @@ final class Serving extends Phase {
 
     /** Ignores a response for an earlier opening of the log, which does not cover later losses. */
     @Override
-    Behavior<Object> onReturnAnswered(OwnMessage.ReturnAnswered answered) {
+    Behavior<PartitionMessage> onReturnAnswered(OwnMessage.ReturnAnswered answered) {
         if (replica.log.isOpening(answered.opening())) replica.step(new ReplicaEvent.ReturnAnswered(answered.image()));
         return this;
     }
 
-    private Behavior<Object> takeDecided(PartitionImage image) {
+    private Behavior<PartitionMessage> takeDecided(PartitionImage image) {
         Assign decided = replica.assignment.answered(image);
         return decided == null ? this : take(decided);
     }
 
-    private Behavior<Object> take(Assign assign) {
-        Behavior<Object> next = write();
+    private Behavior<PartitionMessage> take(Assign assign) {
+        Behavior<PartitionMessage> next = write();
         replica.assignment.take(assign);
         if (next == this) follow(assign);
         return next;
     }
 
     @Override
-    Behavior<Object> onSettingsChanged() {
-        Behavior<Object> next = write();
+    Behavior<PartitionMessage> onSettingsChanged() {
+        Behavior<PartitionMessage> next = write();
         Assign assign = replica.assignment.latest();
         if (next == this && assign != null) follow(assign);
         return next;
@@ -218,15 +219,15 @@ final class Serving extends Phase {
     // The log and time
 
     @Override
-    Behavior<Object> onDeleteRecords(DeleteRecords delete) {
-        Behavior<Object> next = write();
+    Behavior<PartitionMessage> onDeleteRecords(DeleteRecords delete) {
+        Behavior<PartitionMessage> next = write();
         if (next == this) upkeep.deleteRecords(delete, settings);
         else super.onDeleteRecords(delete);
         return next;
     }
 
     @Override
-    Behavior<Object> onSweep(OwnMessage.Sweep due) {
+    Behavior<PartitionMessage> onSweep(OwnMessage.Sweep due) {
         try {
             upkeep.sweep(due);
             lifecycle.repair.goOn();
@@ -237,22 +238,22 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onBackground(LogTurn<?> turn) {
+    Behavior<PartitionMessage> onBackground(LogTurn<?> turn) {
         turn.take(replica.lastStableOffset());
         return this;
     }
 
     @Override
-    Behavior<Object> onMoveLog(MoveLog move) {
+    Behavior<PartitionMessage> onMoveLog(MoveLog move) {
         relocation.begin(move.folder());
         return this;
     }
 
     /** Writes the queued appends to the old folder before the move continues. */
     @Override
-    Behavior<Object> onLogCopied(OwnMessage.LogCopied copied) {
+    Behavior<PartitionMessage> onLogCopied(OwnMessage.LogCopied copied) {
         if (!replica.log.isOpening(copied.opening())) return this;
-        Behavior<Object> next = write();
+        Behavior<PartitionMessage> next = write();
         if (next != this) return next;
         try {
             relocation.goOn();
@@ -263,7 +264,7 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onFlushDone(OwnMessage.FlushDone done) {
+    Behavior<PartitionMessage> onFlushDone(OwnMessage.FlushDone done) {
         if (!replica.log.isOpening(done.opening())) return this;
         Throwable failure = done.failure();
         if (failure != null)
@@ -274,32 +275,32 @@ final class Serving extends Phase {
     }
 
     @Override
-    Behavior<Object> onReportDamage(ReportDamage damage) {
+    Behavior<PartitionMessage> onReportDamage(ReportDamage damage) {
         return lifecycle.repair.hasJustBegunAnew() ? this : Offline.damaged(lifecycle, damage.message());
     }
 
     /** The rest of the log is usable, so the replica keeps serving until another can take over. */
     @Override
-    Behavior<Object> onReportBadBatch(ReportBadBatch bad) {
+    Behavior<PartitionMessage> onReportBadBatch(ReportBadBatch bad) {
         lifecycle.repair.found(bad);
         return this;
     }
 
     @Override
-    Behavior<Object> onDamageAnswered(OwnMessage.DamageAnswered answered) {
+    Behavior<PartitionMessage> onDamageAnswered(OwnMessage.DamageAnswered answered) {
         Assign decided = lifecycle.repair.answered(answered.decided());
         return decided == null ? this : Opening.copyAnew(lifecycle, decided);
     }
 
     @Override
-    Behavior<Object> onWake() {
+    Behavior<PartitionMessage> onWake() {
         replica.woken();
         return this;
     }
 
     /** Writes the queued appends first; closing the log then answers their producers. */
     @Override
-    Behavior<Object> onClose(Close close) {
+    Behavior<PartitionMessage> onClose(Close close) {
         write();
         return Closing.begin(lifecycle, close);
     }

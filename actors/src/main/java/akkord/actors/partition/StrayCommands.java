@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.DeadLetter;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
@@ -54,12 +55,12 @@ final class StrayCommands extends AbstractBehavior<DeadLetter> {
     }
 
     private Behavior<DeadLetter> onDeadLetter(DeadLetter letter) {
-        answer(letter.message());
+        if (letter.message() instanceof PartitionMessage message) answer(message);
         return this;
     }
 
     /** Answers {@code command} if it expects a response, and releases its memory. */
-    static void answer(Object command) {
+    static void answer(PartitionMessage command) {
         if (command instanceof Append append) refuse(new PendingAppend(append));
         else if (command instanceof AwaitRecords await) await.fetch().complete();
         else if (command instanceof AwaitCommitted await) await.fetch().complete();

@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.javadsl.ActorContext;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
@@ -9,10 +10,10 @@ final class WakeTimer {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final ActorContext<Object> actor;
+    private final ActorContext<PartitionMessage> actor;
     private long dueAtMillis = NEVER;
 
-    WakeTimer(ActorContext<Object> actor) {
+    WakeTimer(ActorContext<PartitionMessage> actor) {
         this.actor = actor;
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What a partition replica's actor understands from outside. All of it node-local except {@link Assign}. */
-public sealed interface PartitionCommand {
+public sealed interface PartitionCommand extends PartitionMessage {
 
     /**
      * What the controller has decided for this replica; repeated and outdated ones are ignored by epoch.
