@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Tells the cluster's log what the balancer does and what hinders it, each thing once. */
+/** Writes the balancer's actions and obstacles to the cluster log, each once. */
 final class BalanceEvents {
     private final Balancer.ClusterLog clusterLog;
     private boolean paused;

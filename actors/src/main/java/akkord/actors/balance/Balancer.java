@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to plan, and lets the first moves of each plan begin. No plan is kept: what is under way stands in the image, so the
- * balancer of the next controller goes on where this one ends.
+ * Decides when to plan, and starts the first moves of each plan. Plans are not stored: running moves are in the image,
+ * so the next controller's balancer continues them.
  */
 public final class Balancer {
     private final BalanceLimits limits;
@@ -34,9 +34,9 @@ public final class Balancer {
     private boolean busy;
 
     /**
-     * A change of any of these is worth a new plan.
+     * A change in any of these triggers a new plan.
      *
-     * @param version of the image while moves are under way, else 0
+     * @param version of the image while moves are running, otherwise 0
      */
     private record Occasion(
             BalanceSettings settings,
@@ -73,14 +73,17 @@ public final class Balancer {
         return loads.hasReported(node);
     }
 
-    /** The nodes are to be evened out now, once. */
+    /** Requests one rebalancing now. */
     public void start() {
         requested = true;
         nextPlanMillis = 0;
         history.liftBans();
     }
 
-    /** The moves to ask the controller for now. If there are any, no others follow before {@link #onAnswer}. */
+    /**
+     * Returns the moves to request from the controller. After returning any, it returns none until {@link #onAnswer} is
+     * called.
+     */
     public List<PartitionMove> step(MetadataImage image, BalanceSettings settings, long nowMillis) {
         if (!proposed.isEmpty() || image.version() < awaitedVersion) return List.of();
         Survey survey = survey(image, settings, List.of(), nowMillis);
@@ -116,7 +119,7 @@ public final class Balancer {
         return plan.moves();
     }
 
-    /** @param answer null: none has come, and the image will tell what was made */
+    /** @param answer null if there was no response; the image then shows which moves were made */
     public void onAnswer(@Nullable PartitionsMoved answer) {
         if (answer != null) {
             awaitedVersion = answer.version();
@@ -131,9 +134,9 @@ public final class Balancer {
     }
 
     /**
-     * The whole plan, also while it has to wait.
+     * Describes the whole plan, even if it cannot start yet.
      *
-     * @param drained as if these were drained, too
+     * @param drained further nodes to treat as drained
      */
     public BalanceStatus describe(
             MetadataImage image, BalanceSettings settings, List<Integer> drained, long nowMillis) {
@@ -165,7 +168,7 @@ public final class Balancer {
         return plan.partitions.stream().anyMatch(PlannedPartition::isMovedByOperator);
     }
 
-    /** Why the nodes are not evened out now. */
+    /** The reason why balancing cannot run now, if any. */
     private Optional<String> waitsFor(Survey survey, long nowMillis) {
         BalanceSettings settings = survey.settings();
         if (settings.paused()) return Optional.of("the balancer is paused");

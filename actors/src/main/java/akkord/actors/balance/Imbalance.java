@@ -1,14 +1,17 @@
 package akkord.actors.balance;
 
 /**
- * How unevenly one resource is spread: the sum, over the nodes, of the squared distance from a band around the average. Within the band
- * nothing is to be gained.
+ * How unevenly one resource is spread: the sum, over the nodes, of the squared distance from a band around the average.
+ * Within the band nothing is to be gained.
  *
- * @param scale the distance that counts as 1: the average, or more where there is too little to care about
+ * @param scale the distance that counts as 1: the average, or more if the average is negligible
  * @param uncertainty see {@link PlanRules#uncertainty}
  */
 record Imbalance(Resource resource, double low, double high, double scale, double uncertainty) {
-    /** One more of a few leaders or replicas is a large fraction and little harm: bytes and traffic should outweigh it. */
+    /**
+     * With few leaders or replicas, one more is a large fraction but does little harm. This minimum lets bytes and
+     * traffic outweigh it.
+     */
     private static final double COUNT_SCALE_MIN = 10;
 
     static Imbalance of(Resource resource, double average, Survey survey) {
@@ -29,7 +32,7 @@ record Imbalance(Resource resource, double low, double high, double scale, doubl
                 resource, average - band, average + band, scale, survey.rules().uncertainty(tolerance));
     }
 
-    /** By how much it falls at least when a node that has {@code amount} gets {@code change} more, or less. */
+    /** The least decrease of the imbalance when a node's {@code amount} changes by {@code change}. */
     double gain(double amount, double change) {
         if (change == 0) return 0;
         double atWorst = amount + Math.signum(change) * uncertainty * Math.max(amount, scale);

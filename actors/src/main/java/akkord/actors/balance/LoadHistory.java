@@ -6,13 +6,13 @@ import akkord.protocol.metadata.MetadataImage;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What the nodes have reported: the latest sizes, and traffic as an average in which the past fades. */
+/** The load that nodes have reported: the latest sizes, and traffic as an exponentially weighted average. */
 final class LoadHistory {
     private final long windowMillis;
     private final Map<PartitionId, Sums> partitions = new HashMap<>();
     private final Map<Integer, Long> capacities = new HashMap<>();
 
-    /** Bytes and the time they took fade alike, so their ratio is right from the first sample on. */
+    /** Bytes and time decay at the same rate, so their ratio is correct from the first sample. */
     private record Sums(long bytes, double written, double read, double millis) {
         static final Sums NONE = new Sums(0, 0, 0, 0);
     }
@@ -49,12 +49,12 @@ final class LoadHistory {
         return capacities.containsKey(node);
     }
 
-    /** Without a limit as long as the node has not told. */
+    /** Unlimited until the node has reported. */
     long capacityBytes(int node) {
         return capacities.getOrDefault(node, Long.MAX_VALUE);
     }
 
-    /** Forgets what is not in the image. */
+    /** Drops topics and nodes that are not in the image. */
     void retain(MetadataImage image) {
         partitions.keySet().removeIf(id -> !image.topicNames().containsKey(id.topic()));
         capacities.keySet().retainAll(image.nodes().keySet());

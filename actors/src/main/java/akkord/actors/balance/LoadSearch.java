@@ -8,17 +8,18 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evens out the load, greedily: again and again the move of one replica or one leadership that lowers the {@link Imbalance} of all
- * resources most, until none does. It stops at the first move that has to wait, since lesser ones in its place would be undone later.
+ * Balances the load greedily: repeatedly picks the move of one replica or leadership that lowers the {@link Imbalance}
+ * of all resources most, until none does. It stops at the first move that has to wait, since worse moves made in its
+ * place would be undone later.
  */
 final class LoadSearch {
-    /** In a large cluster the best move of so many partitions is good enough. */
+    /** In a large cluster, the best move among this many partitions is good enough. */
     private static final int SAMPLE = 128;
 
-    /** Another leader costs no copy. */
+    /** Moving a leadership is preferred, because it copies no data. */
     private static final double LEADER_BONUS = 2;
 
-    /** Among moves that are about as good, that one is made which also spreads its topic. */
+    /** Among similar moves, prefers one that also spreads its topic. */
     private static final double TOPIC_BONUS = 0.05;
 
     private final Plan plan;
@@ -107,7 +108,7 @@ final class LoadSearch {
         return 1 + TOPIC_BONUS * (given - taken) / (given + taken);
     }
 
-    /** The resource that gains most. */
+    /** Describes the resource that the move improves most. */
     private String reason(Candidate move) {
         Resource resource = Collections.max(
                         imbalances,

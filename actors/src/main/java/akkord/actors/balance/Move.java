@@ -19,7 +19,7 @@ record Move(PlannedPartition partition, List<Integer> from, List<Integer> to, bo
                 .toList();
     }
 
-    /** Nodes that have work with it: the leader, and those that copy or the one that takes over. */
+    /** The nodes that the move keeps busy: the leader, and the copying nodes or the new leader. */
     List<Integer> participants() {
         List<Integer> added = added();
         if (added.isEmpty() && !optional) return List.of();

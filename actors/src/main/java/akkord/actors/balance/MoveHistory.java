@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What this balancer has seen of moves: how far copies have come, and what it has lately taken from a node and so does not give back. */
+/**
+ * Tracks the progress of copies, and the replicas and leaderships recently taken from a node, which are not given back
+ * yet.
+ */
 final class MoveHistory {
     private final BalanceLimits limits;
     private final Map<Replica, Long> lostReplicaMillis = new HashMap<>();
@@ -29,7 +32,10 @@ final class MoveHistory {
         this.limits = limits;
     }
 
-    /** Finds the copies under way. Time in which one could not get on, through no fault of its node, does not count. */
+    /**
+     * Finds the running copies. Time while the balancer is paused or the partition has no leader does not count as a
+     * stall.
+     */
     void update(MetadataImage image, boolean paused, long now) {
         nowMillis = now;
         Map<Replica, Progress> underWay = new HashMap<>();
@@ -77,7 +83,10 @@ final class MoveHistory {
         if (move.optional() && leader != move.to().get(0)) lostLeadMillis.put(new Replica(id, leader), nowMillis);
     }
 
-    /** The nodes have changed, or an operator asks: a move back is no swing then, and what made copies stall may be mended. */
+    /**
+     * Called when the nodes have changed or an operator requests balancing. Moving back is then no oscillation, and the
+     * cause of stalled copies may be fixed.
+     */
     void liftBans() {
         lostReplicaMillis.clear();
         lostLeadMillis.clear();
@@ -98,7 +107,7 @@ final class MoveHistory {
         return progress == null ? 0 : progress.bytes();
     }
 
-    /** Whether a copy has stalled there lately. */
+    /** Whether a copy on the node has stalled recently. */
     boolean isAvoided(int node) {
         return avoidedMillis.containsKey(node);
     }
@@ -111,7 +120,7 @@ final class MoveHistory {
         return lostLeadMillis.containsKey(new Replica(partition, node));
     }
 
-    /** Of a move under way. */
+    /** The reason for a running move. */
     String reason(PartitionId partition) {
         return reasons.getOrDefault(partition, "begun earlier");
     }

@@ -9,16 +9,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** A little at a time: admits a move while each node that has work with it takes part in few others, and one move of a partition. */
+/**
+ * Limits concurrent moves: admits a move only if each participating node has a free slot, and only one move per
+ * partition.
+ */
 final class MoveSlots implements Predicate<Move> {
-    /** What fits a message among nodes. */
+    /** Keeps the request within the size of a message between nodes. */
     private static final int MOVES_MAX = 500;
 
     private final int perNode;
     private final Map<Integer, Integer> taken = new HashMap<>();
     private final Set<PartitionId> admitted = new HashSet<>();
 
-    /** A copy that stands still because a node is away keeps no other from beginning. */
+    /** A copy that is stopped because a node is down takes no slot. */
     MoveSlots(Survey survey) {
         this.perNode = survey.settings().movesPerNode();
         for (TopicImage topic : survey.image().topics().values())

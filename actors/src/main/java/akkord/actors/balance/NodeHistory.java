@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Since when nodes are away. Every node keeps one, so that the time does not begin anew with another controller. */
+/** Tracks since when nodes have been down. Every node keeps one, so the times survive a change of controller. */
 public final class NodeHistory {
     private final Map<Integer, Long> awaySinceMillis = new HashMap<>();
     private Map<Integer, Long> epochsOfUp = Map.of();
@@ -29,12 +29,12 @@ public final class NodeHistory {
         controller = image.controllerNode();
     }
 
-    /** When a node last came or went, or another one took over the controller. */
+    /** When a node last joined or left, or the controller moved. */
     long changedMillis() {
         return changedMillis;
     }
 
-    /** @param millis -1: nobody */
+    /** The nodes that have been down for at least {@code millis}; none if that is -1. */
     Set<Integer> awayFor(long millis, long nowMillis) {
         Set<Integer> nodes = new TreeSet<>();
         awaySinceMillis.forEach((node, since) -> {

@@ -2,5 +2,5 @@ package akkord.actors.balance;
 
 import akkord.protocol.domain.TopicId;
 
-/** A partition, told from that of a deleted topic of the same name. */
+/** Identifies a partition by topic id, so that it differs from one of a deleted topic of the same name. */
 record PartitionId(TopicId topic, int number) {}

@@ -19,7 +19,9 @@ final class Plan {
     private final List<Move> moves = new ArrayList<>();
     private final Map<String, List<TopicPartition>> obstacles = new TreeMap<>();
 
-    /** By node, with every copy whole. What is to leave a disk is there until its move has ended, however long that takes. */
+    /**
+     * Bytes per node, counting every copy at full size. A replica that is moving away counts until its move has ended.
+     */
     private final Map<Integer, Long> heldBytes = new HashMap<>();
 
     private boolean complete = true;
@@ -40,7 +42,7 @@ final class Plan {
         for (int node : nodes) heldBytes.merge(node, partition.load.bytes(), Long::sum);
     }
 
-    /** False: it has to wait, and nothing has changed. */
+    /** Returns false, and changes nothing, if the move has to wait. */
     boolean add(Move move) {
         if (!admission.test(move)) {
             complete = false;
@@ -68,7 +70,7 @@ final class Plan {
         obstacles.computeIfAbsent(why, first -> new ArrayList<>()).add(partition.name);
     }
 
-    /** A sentence for each cause, by that cause. */
+    /** A message for each obstacle, keyed by its cause. */
     Map<String, String> obstacles() {
         Map<String, String> sentences = new TreeMap<>();
         obstacles.forEach((why, names) -> sentences.put(
@@ -76,7 +78,7 @@ final class Plan {
         return sentences;
     }
 
-    /** With the averages as they are now; moves among the receivers do not change them. */
+    /** Uses the current averages, which moves among the receivers do not change. */
     List<Imbalance> imbalances() {
         return Resource.ALL.stream()
                 .map(resource -> Imbalance.of(resource, spread.average(receivers, resource), survey))

@@ -12,9 +12,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A plan as an operator reads it: the spread before and after, the moves, and how long the busiest node has to do with them. */
+/**
+ * Summarizes a plan for operators: the load before and after, the moves, and the estimated time for the busiest node.
+ */
 final class PlanSummary {
-    /** Of moves, and of obstacles: what fits a message among nodes. */
+    /** The most moves, and the most obstacles, to list, so that the summary fits a message between nodes. */
     private static final int LISTED_MAX = 100;
 
     private final Plan plan;
@@ -57,7 +59,7 @@ final class PlanSummary {
                 survey.history().reason(partition.id)));
     }
 
-    /** Counts, and returns, what these nodes have left to copy. */
+    /** Adds the bytes that these nodes still have to copy to the totals, and returns them. */
     private long copy(PlannedPartition partition, List<Integer> nodes) {
         long all = 0;
         for (int node : nodes) {
@@ -85,7 +87,7 @@ final class PlanSummary {
                 plan.obstacles().values().stream().limit(LISTED_MAX).toList());
     }
 
-    /** Large partitions take their bytes at the rate; small ones a step for every few. */
+    /** Estimates the duration: by the copy rate for large partitions, and by the number of steps for small ones. */
     private long millis() {
         double copying = 1000.0
                 * Math.max(most(sentBytes), most(receivedBytes))

@@ -16,7 +16,7 @@ final class PlannedPartition {
     final PartitionImage image;
     final PartitionLoad load;
 
-    /** Of its topic, by node; shared with the topic's other partitions. */
+    /** The topic's replica count per node; shared by all partitions of the topic. */
     private final Map<Integer, Integer> topicReplicas;
 
     private List<Integer> replicas = List.of();
@@ -29,7 +29,10 @@ final class PlannedPartition {
         this.topicReplicas = topicReplicas;
     }
 
-    /** By topic and number. A move under way counts as made: else others would begin for the same reason, and be undone later. */
+    /**
+     * All partitions, by topic and number. Running moves count as finished; otherwise more would start for the same
+     * reason and be undone later.
+     */
     static List<PlannedPartition> all(Survey survey) {
         List<PlannedPartition> all = new ArrayList<>();
         for (TopicImage topic : new TreeMap<>(survey.image().topics()).values()) {
@@ -61,7 +64,10 @@ final class PlannedPartition {
         return image.isBeingReassigned() && !image.balancing();
     }
 
-    /** Whether it may be moved for no better reason than an even load: not what an operator has placed, nor what is in any trouble. */
+    /**
+     * Whether the partition may be moved just to balance the load: it is not pinned or moving, and has a leader and all
+     * replicas in sync.
+     */
     boolean isMovable() {
         return !image.pinned()
                 && !image.isBeingReassigned()
@@ -69,7 +75,7 @@ final class PlannedPartition {
                 && image.inSyncReplicas().size() == image.replicas().size();
     }
 
-    /** {@code to} in the place of {@code from}; where it is among them already, the two change places. */
+    /** Replaces {@code from} by {@code to}, or swaps them if both are replicas. */
     static List<Integer> exchange(List<Integer> replicas, int from, int to) {
         return replicas.stream()
                 .map(node -> node == from ? to : node == to ? from : node)

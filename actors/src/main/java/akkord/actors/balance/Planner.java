@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The moves that a cluster needs whatever its load, by urgency; what only evens the load out is found by {@link LoadSearch}. */
+/**
+ * Plans the moves that a cluster needs regardless of load, the most urgent first. {@link LoadSearch} finds those that
+ * only balance the load.
+ */
 final class Planner {
     private final Plan plan;
     private final Survey survey;
@@ -22,7 +25,7 @@ final class Planner {
         this.imbalances = plan.imbalances();
     }
 
-    /** Calls off moves that cannot end, and takes replicas off gone nodes, then off drained ones. */
+    /** Cancels moves that cannot finish, then moves replicas off gone nodes, then off drained ones. */
     void evacuate() {
         List<PlannedPartition> lessUrgent = new ArrayList<>();
         for (PlannedPartition partition : plan.partitions) {
@@ -34,7 +37,7 @@ final class Planner {
         lessUrgent.forEach(this::evacuate);
     }
 
-    /** Spreads replicas over racks, then the load over nodes. Each waits until all before it is planned. */
+    /** Spreads replicas over racks, then the load over nodes. Each stage runs only if no earlier move has to wait. */
     void evenOut() {
         List<PlannedPartition> movable = plan.partitions.stream()
                 .filter(partition -> partition.isMovable() && plan.receivers.containsAll(partition.replicas()))
@@ -71,7 +74,10 @@ final class Planner {
                 plan.obstruct(partition, "cannot give up a replica before node " + node + " is in sync");
     }
 
-    /** Kafka's tool leaves its throttles behind unless it is run once more, and a node's copies share the rate. */
+    /**
+     * Reports a throttle too low for the copy to finish. Kafka's reassignment tool leaves its throttles set unless it
+     * is run again, and a node's copies share the rate.
+     */
     private void noteThrottle(PlannedPartition partition, int copy, ReplicationQuota quota) {
         double written = partition.load.written() * survey.settings().movesPerNode();
         if (quota.throttles(partition.name, copy) && quota.bytesPerSecond() <= written)
@@ -86,7 +92,7 @@ final class Planner {
         return survey.drained().contains(node) ? "node " + node + " is drained" : null;
     }
 
-    /** All that must leave go in one move, which ends only when every remaining replica is in sync. */
+    /** Replaces all replicas that must leave in one move, which ends only when every remaining replica is in sync. */
     private void evacuate(PlannedPartition partition) {
         List<Integer> target = partition.replicas();
         List<String> reasons = new ArrayList<>();
@@ -118,7 +124,10 @@ final class Planner {
                 : null;
     }
 
-    /** One that still has the records; else on the rack with the fewest replicas of the partition, the node that it burdens least. */
+    /**
+     * Chooses the replacement node: first one that still has the records, then by fewest replicas of the partition on
+     * its rack, then by least added load.
+     */
     private Optional<Integer> successor(PlannedPartition partition, List<Integer> replicas, int leaving) {
         List<Integer> holders = partition.image.removingReplicas();
         int position = replicas.indexOf(leaving);
@@ -154,7 +163,7 @@ final class Planner {
         }
     }
 
-    /** Plans reckon with preferred leaders, so these have to lead. */
+    /** Returns leadership to the preferred replica, because plans assume that it leads. */
     private void returnLeader(PlannedPartition partition) {
         List<Integer> replicas = partition.replicas();
         int leader = partition.image.leader();

@@ -3,7 +3,7 @@ package akkord.actors.balance;
 import java.util.List;
 import java.util.Locale;
 
-/** What is spread over the nodes. */
+/** A kind of load that the balancer spreads over the nodes. */
 enum Resource {
     LEADERS,
     REPLICAS,
@@ -13,9 +13,9 @@ enum Resource {
     static final List<Resource> ALL = List.of(values());
 
     /**
-     * What one replica of a partition takes of it.
+     * The amount of this resource that one replica uses.
      *
-     * @param position among the replicas: 0 leads, -1 is none
+     * @param position among the replicas: 0 is the leader, -1 is no replica
      */
     double of(PartitionLoad load, int position) {
         if (position < 0) return 0;
@@ -27,7 +27,7 @@ enum Resource {
         };
     }
 
-    /** Else it is counted, and exact. */
+    /** True for measured resources; the others are exact counts. */
     boolean isMeasured() {
         return this == BYTES || this == TRAFFIC;
     }
@@ -36,7 +36,7 @@ enum Resource {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** An amount as people read it. */
+    /** Formats an amount for people. */
     String text(double amount) {
         if (!isMeasured()) return Long.toString(Math.round(amount));
         boolean large = amount >= 1 << 30;

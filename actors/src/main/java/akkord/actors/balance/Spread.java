@@ -10,7 +10,7 @@ import java.util.Set;
 final class Spread {
     private final Map<Integer, double[]> amounts = new HashMap<>();
 
-    /** With the leaders of now. A copy that is not whole yet counts as an empty replica. */
+    /** The current load, with the actual leaders. An unfinished copy counts as an empty replica. */
     static Spread present(List<PlannedPartition> partitions) {
         Spread spread = new Spread();
         for (PlannedPartition partition : partitions)
@@ -55,7 +55,7 @@ final class Spread {
         return nodes.stream().mapToDouble(node -> of(node, resource)).average().orElse(0);
     }
 
-    /** Those that have had a replica. */
+    /** The nodes that have or had a replica. */
     Set<Integer> nodes() {
         return amounts.keySet();
     }

@@ -9,9 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that one plan is made of.
+ * The inputs of one plan.
  *
- * @param overdue registered nodes that have been away for longer than {@code balance.replace.after.ms}
+ * @param overdue registered nodes that have been down for longer than {@code balance.replace.after.ms}
  */
 record Survey(
         MetadataImage image,
@@ -27,7 +27,7 @@ record Survey(
         return known != null && known.status() == NodeStatus.UP;
     }
 
-    /** Overdue, or removed. */
+    /** Whether the node is overdue or has been removed. */
     boolean isGone(int node) {
         return overdue.contains(node) || !image.nodes().containsKey(node);
     }
@@ -40,7 +40,7 @@ record Survey(
                 .toList();
     }
 
-    /** Those that are expected back to carry their share, by id. */
+    /** The nodes that are down but expected to return, by id. */
     List<Integer> awaited() {
         return image.nodes().keySet().stream()
                 .filter(node -> !isUp(node) && !isGone(node) && !drained.contains(node))
@@ -54,7 +54,7 @@ record Survey(
         return known == null ? null : known.rack();
     }
 
-    /** How many of the replicas, but for {@code leaving}, are on the rack of {@code node}. A node without a rack is on its own. */
+    /** The number of replicas, except {@code leaving}, on the rack of {@code node}; 0 if the node has no rack. */
     int onRackOf(int node, List<Integer> replicas, int leaving) {
         String rack = rack(node);
         if (rack == null) return 0;

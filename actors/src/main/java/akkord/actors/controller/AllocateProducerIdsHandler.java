@@ -5,7 +5,10 @@ import akkord.actors.controller.ControllerEvent.ProducerIdsAllocated;
 import akkord.protocol.controller.ControllerCommand.AllocateProducerIds;
 import akkord.protocol.controller.ControllerCommand.ProducerIdBlock;
 
-/** Gives a node the next block of producer ids; one that is not used up is lost with its node, which is cheap. */
+/**
+ * Allocates the next block of producer ids to a node. The unused rest of a block is lost when the node stops, which is
+ * harmless.
+ */
 final class AllocateProducerIdsHandler implements CommandHandler<AllocateProducerIds, StatusReply<ProducerIdBlock>> {
 
     private final ControllerRules rules;

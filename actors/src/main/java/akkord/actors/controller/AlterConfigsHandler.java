@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Changes settings of topics, of groups and, dynamically, of nodes. */
+/** Changes the settings of topics and groups, and the dynamic settings of nodes. */
 final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicResults> {
 
     /** Stands for all nodes. */
@@ -60,7 +60,10 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         return node == null ? null : Integer.toString(node);
     }
 
-    /** Of a dynamic setting of nodes that 0.1.0 does not know: such a node fails on metadata that has it. */
+    /**
+     * The feature required by a dynamic node setting that 0.1.0 does not know. A 0.1.0 node fails on metadata that
+     * contains such a setting.
+     */
     private static Optional<Feature> featureOf(String setting) {
         if (BrokerBalanceKeys.has(setting)) return Optional.of(Feature.BALANCE);
         if (setting.startsWith("group.streams.")) return Optional.of(Feature.STREAMS_GROUPS);
@@ -74,7 +77,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         });
     }
 
-    /** One request on its way. */
+    /** The changes collected for one request. */
     private final class Request {
         private final ControllerState state;
         private final Set<String> repeated;
@@ -129,7 +132,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (!settings.equals(present)) nodes.put(node, settings);
         }
 
-        /** A tool that replaces all settings knows nothing of a pause or a drain, and must not end them. */
+        /** Keeps the balancer's pause and drain settings when a tool that does not know them replaces all settings. */
         private static ConfigChange keepingOrders(Map<String, String> present, ConfigChange change) {
             if (!change.replaceAll()) return change;
             List<ConfigOp> ops = new ArrayList<>(change.ops());
@@ -140,7 +143,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             return new ConfigChange(null, change.node(), true, ops);
         }
 
-        /** A group may have settings before it is there. */
+        /** A group may have settings before it exists. */
         void alterGroup(ConfigChange change) {
             checkOnce(change);
             String group = GroupName.checked(String.valueOf(change.group()));
@@ -167,7 +170,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
                 throw refuse(ErrorCode.INVALID_REQUEST, resource(change) + " is named more than once in the request");
         }
 
-        /** Deleting what is not known would succeed otherwise, and a slip go unnoticed. */
+        /** Refuses unknown names. Deleting a misspelled setting would otherwise succeed unnoticed. */
         private void checkNames(ConfigChange change) {
             Map<String, String> named = new HashMap<>();
             change.ops().stream()
@@ -183,7 +186,10 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
                     : new ConfigsChanged(Map.copyOf(topics), Map.copyOf(nodes), nobodyEligible(), Map.copyOf(groups));
         }
 
-        /** Once a leader may commit with fewer in sync, whoever left before that may come to lack something. */
+        /**
+         * Clears the eligible leader replicas where {@code min.insync.replicas} is lowered, because the leader may now
+         * commit records that they lack.
+         */
         private List<PartitionChanges> nobodyEligible() {
             Map<Integer, Map<String, String>> newNodeConfig = new HashMap<>(state.nodeConfig());
             newNodeConfig.putAll(nodes);
@@ -205,7 +211,9 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             return changed.changes();
         }
 
-        /** Where nobody commits, those who are eligible lack nothing still, and may be the last who have it all. */
+        /**
+         * If the leader still cannot commit, the eligible replicas lack nothing, and may be the last complete copies.
+         */
         private static boolean mayLackRecords(PartitionImage partition, int minInSync) {
             int enough = partition.leastInSync(minInSync);
             boolean mayCommit =

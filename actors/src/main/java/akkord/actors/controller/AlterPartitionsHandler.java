@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the in-sync replicas as a leader asks, if it is the leader and knows the last decision on the partition.
- * That is checked before anything else, so that any other refusal says the proposal itself was not made.
+ * Applies a leader's proposal of in-sync replicas. The sender's leadership and partition epoch are checked first, so
+ * any other refusal proves that the proposal was not applied.
  */
 final class AlterPartitionsHandler implements CommandHandler<AlterPartitions, AlterPartitionsResult> {
 

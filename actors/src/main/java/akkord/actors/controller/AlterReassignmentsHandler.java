@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves partitions to other nodes: the new replicas are added at once, the old ones go when the new are in sync
- * ({@link PartitionChange}). A move can be called off until then. Either pins the partition, so that the balancer does not undo it.
+ * Reassigns partitions to other nodes. New replicas are added at once, and old ones are removed when the new ones are
+ * in sync ({@link PartitionChange}). Until then a reassignment can be cancelled. Both actions pin the partition, so
+ * that the balancer does not undo them.
  */
 final class AlterReassignmentsHandler implements CommandHandler<AlterReassignments, PartitionResults> {
 
@@ -78,8 +79,9 @@ final class AlterReassignmentsHandler implements CommandHandler<AlterReassignmen
     }
 
     /**
-     * A move that is given up takes with it what its new replicas hold, eligible ones too. Who leads then is a copy only if it was
-     * one before: with the last of them gone the last known leader is elected, whatever it lacks. Where records may get lost anybody is.
+     * Whether the change would leave too few complete copies. Cancelling a move drops its new replicas, including
+     * eligible ones. The new leader counts only if it was complete before, since the last known leader is elected
+     * whatever it lacks. With unclean elections any leader counts.
      */
     private static boolean dropsCopies(PartitionImage before, PartitionImage after, Surroundings around) {
         List<Integer> copies = withAllRecords(before);
@@ -98,7 +100,10 @@ final class AlterReassignmentsHandler implements CommandHandler<AlterReassignmen
                 .toList();
     }
 
-    /** Whoever is left would lead only where records may get lost. */
+    /**
+     * Whether the change drops the last known leader, so that only an unclean election could give the partition a
+     * leader.
+     */
     private static boolean dropsLastKnown(PartitionImage before, PartitionImage after) {
         boolean known = before.lastKnownLeaders().stream().anyMatch(before.replicas()::contains);
         return known && after.lastKnownLeaders().isEmpty() && !after.hasLeader();

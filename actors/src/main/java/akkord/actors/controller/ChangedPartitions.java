@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What one request changes in partitions, on its way: later parts of it see the earlier ones. */
+/** The partition changes collected for one request. Later parts of the request see the earlier changes. */
 final class ChangedPartitions {
 
     private final ControllerState state;

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The parts of the image that an event changed.
  *
- * @param everything more than the lists can say: subscribers need the whole image
+ * @param everything the lists cannot describe the change, so subscribers need the whole image
  */
 public record ChangedParts(
         List<String> topics,

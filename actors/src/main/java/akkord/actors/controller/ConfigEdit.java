@@ -17,10 +17,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the operations of one {@link ConfigChange} to a map of settings. Values are checked by the caller.
+ * Applies the operations of one {@link ConfigChange} to a map of settings. The caller validates the values.
  *
  * @param keys the schema
- * @param inEffect the text a list setting has without an entry of its own, which APPEND and SUBTRACT start from
+ * @param inEffect the default of a list setting, from which APPEND and SUBTRACT start if the map has no entry
  */
 record ConfigEdit(Function<String, Optional<ConfigKey>> keys, Function<ConfigKey, @Nullable String> inEffect) {
 

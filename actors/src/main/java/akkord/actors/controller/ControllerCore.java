@@ -63,6 +63,6 @@ public final class ControllerCore {
         return table;
     }
 
-    /** A kind of command, and what decides it. */
+    /** A command class and its handler. */
     public record Row<C extends Question<R>, R>(Class<C> kind, CommandHandler<C, R> handler) {}
 }

@@ -12,16 +12,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the controller decided, as the journal keeps it. One event holds all that one request changed, so that
- * creating thousands of partitions is one write and one {@link akkord.protocol.controller.MetadataUpdate.Delta}.
- * Events hold results (ids, leaders, epochs), never the rules that led to them: a replay of an old journal by a
- * newer Akkord arrives at the same state.
+ * A decision of the controller, as stored in the journal. One event holds all changes of one request, so creating
+ * thousands of partitions takes one write and one {@link akkord.protocol.controller.MetadataUpdate.Delta}. Events hold
+ * results (ids, leaders, epochs), not the rules behind them, so a newer Akkord replays an old journal to the same
+ * state.
  */
 public sealed interface ControllerEvent extends ControllerPersisted {
 
     ControllerState applyTo(ControllerState state);
 
-    /** What of the image this event touched. */
     ChangedParts changedParts();
 
     record ClusterFormed(String clusterId) implements ControllerEvent {
@@ -37,8 +36,9 @@ public sealed interface ControllerEvent extends ControllerPersisted {
     }
 
     /**
-     * A controller has begun to decide, on {@code node}. Its first write, so that whatever a former one still writes
-     * is refused, or this one's is: otherwise it could go on in ignorance as long as it has nothing to write.
+     * A controller has started on {@code node}. This first write fences the previous controller: the journal refuses
+     * either that one's later writes or this one. Without it, a controller with nothing to write could keep answering
+     * from outdated state.
      */
     record ControllerTookOver(int node) implements ControllerEvent {
         @Override
@@ -96,7 +96,7 @@ public sealed interface ControllerEvent extends ControllerPersisted {
         }
     }
 
-    /** @param partitions only the new ones, which follow those there are */
+    /** @param partitions only the new partitions, which are numbered after the existing ones */
     record AddedPartitions(String topic, List<PartitionImage> partitions) {
         TopicImage appliedTo(ControllerState state) {
             return state.existingTopic(topic).withMorePartitions(partitions, state.version() + 1);
@@ -104,10 +104,10 @@ public sealed interface ControllerEvent extends ControllerPersisted {
     }
 
     /**
-     * @param topics whole settings of topics by name
-     * @param nodes whole settings of nodes by id, -1 for all nodes
-     * @param partitions what changed because fewer replicas have to be in sync than before
-     * @param groups whole settings of groups by name
+     * @param topics the complete settings of each changed topic, by name
+     * @param nodes the complete settings of each changed node, by id; -1 for all nodes
+     * @param partitions changes caused by a lower {@code min.insync.replicas}
+     * @param groups the complete settings of each changed group, by name
      */
     record ConfigsChanged(
             Map<String, Map<String, String>> topics,
@@ -116,7 +116,7 @@ public sealed interface ControllerEvent extends ControllerPersisted {
             Map<String, Map<String, String>> groups)
             implements ControllerEvent {
 
-        /** An older Akkord knew no such partitions, and no groups. */
+        /** Events of older versions lack {@code partitions} and {@code groups}. */
         public ConfigsChanged {
             partitions = partitions == null ? List.of() : partitions;
             groups = groups == null ? Map.of() : groups;
@@ -139,7 +139,7 @@ public sealed interface ControllerEvent extends ControllerPersisted {
         }
     }
 
-    /** @param partitions what changed because a node started, or started anew */
+    /** @param partitions changes caused by the node's start or restart */
     record NodeRegistered(NodeImage node, List<PartitionChanges> partitions) implements ControllerEvent {
         @Override
         public ControllerState applyTo(ControllerState state) {
@@ -152,7 +152,7 @@ public sealed interface ControllerEvent extends ControllerPersisted {
         }
     }
 
-    /** @param silentMillis for how long nothing had been heard of the node; an older Akkord kept 0 */
+    /** @param silentMillis how long the node had been unreachable; 0 in events of older versions */
     record NodeStatusChanged(int node, NodeStatus status, List<PartitionChanges> partitions, long silentMillis)
             implements ControllerEvent {
         @Override
@@ -206,13 +206,13 @@ public sealed interface ControllerEvent extends ControllerPersisted {
     }
 
     /**
-     * Leaders, in-sync replicas or epochs changed, for another reason than news of a node.
+     * Leaders, in-sync replicas or epochs changed for a reason other than a node's registration or status.
      *
-     * @param why for those who read the cluster's log
+     * @param why the reason shown in the cluster log
      */
     record PartitionsChanged(List<PartitionChanges> partitions, String why) implements ControllerEvent {
 
-        /** An older Akkord kept no reason. */
+        /** Events of older versions have no reason. */
         public PartitionsChanged {
             why = why == null ? "as was asked" : why;
         }

@@ -3,7 +3,7 @@ package akkord.actors.controller;
 import com.typesafe.config.Config;
 
 /**
- * What one request and the cluster may ask of the controller; defaults and meaning in {@code reference.conf} under
+ * The controller's limits per request and for the cluster. Defaults and meaning are in {@code reference.conf} under
  * {@code akkord.controller}.
  */
 public record ControllerLimits(
@@ -14,7 +14,7 @@ public record ControllerLimits(
         int groupsWithSettingsMax,
         long securityBytesMax) {
 
-    /** With any number of users, ACLs and quotas. */
+    /** Without a limit on users, ACLs and quotas. */
     public ControllerLimits(
             int topicsPerRequestMax,
             int partitionsPerRequestMax,

@@ -6,11 +6,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What decisions depend on besides state and command.
+ * The inputs of a decision besides the state and the command.
  *
- * @param settings of the node the controller runs on: the defaults of topics that do not say
- * @param topicIds draws the id of a new topic
- * @param seeds draws the seed of a placement; a decision's result is in its event, so replay draws nothing
+ * @param settings of the controller's node; they supply the defaults for topics
+ * @param topicIds generates the id of a new topic
+ * @param seeds generates the seed of a placement; events hold results, so replay needs no random values
  */
 public record ControllerRules(
         int controllerNode,

@@ -20,14 +20,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * All the controller knows; immutable, and what its snapshots hold.
+ * The controller's immutable state, which is also its snapshot.
  *
  * @param version grows by one with every change that nodes can see
  * @param clusterId empty before the cluster was formed
- * @param nodeConfig by node id, -1 for all nodes; never an empty map inside
- * @param nextProducerId the first one not given to any node yet
- * @param groupConfig by the group's name; never an empty map inside
- * @param deletedTopics the latest, so that nodes that were away know whose files they need not keep
+ * @param nodeConfig by node id, -1 for all nodes; contains no empty maps
+ * @param nextProducerId the first id not yet allocated to a node
+ * @param groupConfig by group name; contains no empty maps
+ * @param deletedTopics the most recently deleted topics, so that returning nodes can delete their files
  * @param security users, ACLs and quotas
  */
 public record ControllerState(
@@ -42,10 +42,13 @@ public record ControllerState(
         SecurityImage security)
         implements ControllerPersisted {
 
-    /** Some 24 bytes each in a snapshot. Files of a topic that was deleted before so many others are kept as a stranger's. */
+    /**
+     * Each takes about 24 bytes in a snapshot. A node keeps the files of a topic that has dropped off this list, as it
+     * does for any unknown topic.
+     */
     private static final int DELETED_TOPICS_MAX = 100_000;
 
-    /** An older Akkord kept no settings of groups, no users, ACLs or quotas, and not what was deleted. */
+    /** Snapshots of older versions lack group settings, security and deleted topics. */
     public ControllerState {
         groupConfig = groupConfig == null ? Map.of() : groupConfig;
         deletedTopics = deletedTopics == null ? List.of() : deletedTopics;

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Adds partitions to topics; there is no way to take some away. */
+/** Adds partitions to topics. Partitions cannot be removed. */
 final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, TopicResults> {
 
     private final ControllerRules rules;

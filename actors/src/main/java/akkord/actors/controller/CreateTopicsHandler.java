@@ -51,7 +51,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                 command.topics(), NewTopic::name, new Refusal(ErrorCode.POLICY_VIOLATION, sentence)));
     }
 
-    /** One request on its way: later topics of it see the earlier ones. */
+    /** The topics created by one request. Later topics are checked against the earlier ones. */
     private final class Request {
         private final ControllerState state;
         private final Set<String> repeated;

@@ -3,9 +3,9 @@ package akkord.actors.controller;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command leads to.
+ * The outcome of a command.
  *
- * @param event to persist before {@code reply} is given, or null when nothing changes
+ * @param event to persist before {@code reply} is sent, or null if nothing changes
  */
 public record Decision<R>(@Nullable ControllerEvent event, R reply) {
 

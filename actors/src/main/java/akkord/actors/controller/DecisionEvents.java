@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Tells the cluster log what was decided: one line for each thing, not one for each partition. */
+/** Writes the controller's decisions to the cluster log. */
 public final class DecisionEvents {
 
     private final ClusterEvents events;
     private final PartitionEvents partitions;
 
-    /** @param nowMillis for how long something has lasted */
+    /** @param nowMillis the clock for measuring durations */
     public DecisionEvents(ClusterEvents events, LongSupplier nowMillis) {
         this.events = events;
         this.partitions = new PartitionEvents(events, nowMillis);
@@ -113,7 +113,7 @@ public final class DecisionEvents {
                         Map.of("group", group)));
     }
 
-    /** Names no resource: who reads the cluster's log need not be allowed to see them. */
+    /** Names no resource, because readers of the cluster log may not be authorized to see it. */
     private void securityChanged(SecurityChange change) {
         if (!change.users().isEmpty()) tellCount("users-changed", "users changed", change.users());
         if (!change.addedAcls().isEmpty()) tellCount("acls-changed", "ACLs added", change.addedAcls());

@@ -8,12 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What nodes are told of an event. */
+/** Builds the metadata update that nodes get for an event. */
 public final class Deltas {
 
     private Deltas() {}
 
-    /** @param after the state right after {@code event}; nothing when the event does not show in the image */
+    /**
+     * Returns empty if the event does not change the image.
+     *
+     * @param after the state right after {@code event}
+     */
     public static Optional<MetadataUpdate> of(ControllerEvent event, ControllerState after, int controllerNode) {
         ChangedParts touched = event.changedParts();
         if (touched.equals(ChangedParts.nothing())) return Optional.empty();

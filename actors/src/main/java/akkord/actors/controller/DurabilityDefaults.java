@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What elections ask of settings where a topic does not say. {@code min.insync.replicas} may differ from node to node, by
- * their files or because it was set for one of them, and each leads by its own: so the smallest among a partition's
- * replicas counts. Whoever left while so many were in sync may lack what was committed since.
+ * Resolves the durability settings that elections use, from the topic or the nodes' defaults. {@code
+ * min.insync.replicas} may differ between nodes, and each leader uses its own, so the smallest value among a
+ * partition's replicas counts. A replica that left while that many were in sync may lack records committed since.
  */
 final class DurabilityDefaults {
 
@@ -22,8 +22,8 @@ final class DurabilityDefaults {
     private final boolean uncleanElection;
 
     /**
-     * @param nodeConfig what was set while nodes run, by node
-     * @param settings of the controller's node, for what nodes do not tell
+     * @param nodeConfig the dynamic settings, by node id
+     * @param settings of the controller's node, used for nodes that did not report a value
      */
     DurabilityDefaults(
             Map<Integer, NodeImage> nodes, Map<Integer, Map<String, String>> nodeConfig, BrokerSettings settings) {
@@ -37,7 +37,11 @@ final class DurabilityDefaults {
         }
     }
 
-    /** With fewer in sync no leader of the partition commits anything. @param topic what was set of the topic itself */
+    /**
+     * The number of in-sync replicas below which no leader of the partition commits.
+     *
+     * @param topic the topic's own settings
+     */
     int minInSync(Map<String, String> topic, List<Integer> replicas) {
         if (topic.containsKey(MIN_IN_SYNC)) return number(topic, 0);
         int least = Integer.MAX_VALUE;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Elects the preferred replicas, or leaders where there is none at the price of records that may be lost. */
+/** Elects preferred leaders, or runs unclean elections, which may lose records, for partitions without a leader. */
 final class ElectLeadersHandler implements CommandHandler<ElectLeaders, PartitionResults> {
 
     private final ControllerRules rules;

@@ -15,16 +15,15 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Cuts a decision that touches so many partitions that the journal would not take it, such as the loss of a node with a
- * hundred thousand replicas. Its cause comes with the last part: whoever finds only the first ones, because the controller
- * ended between them, decides the rest anew.
+ * Splits an event that is too large for the journal, such as the loss of a node with a hundred thousand replicas. The
+ * cause is in the last part. If the controller stops between parts, its successor therefore decides the rest again.
  */
 public final class EventParts {
 
-    /** As estimated; the journal takes 4 MiB at a time unless that was set. */
+    /** An estimated size. By default the journal accepts 4 MiB per write. */
     public static final long BYTES_MAX = 1 << 20;
 
-    /** So many partitions of a topic stay together. */
+    /** A topic's partitions are split into groups of at most this size. */
     private static final int PARTITIONS_TOGETHER = 2_000;
 
     private EventParts() {}
@@ -45,7 +44,7 @@ public final class EventParts {
         return events;
     }
 
-    /** What is not counted by partitions is bounded by the request that asked for it. */
+    /** Estimates an event's size. The contents not counted here are bounded by the size of the request. */
     public static long bytes(ControllerEvent event) {
         long bytes = 200;
         if (event instanceof ControllerEvent.SecurityChanged changed)
@@ -101,7 +100,9 @@ public final class EventParts {
         return bytes;
     }
 
-    /** In order, at least one in each. */
+    /**
+     * Splits {@code things} in order into parts of at most {@code bytesMax}. A larger element gets a part of its own.
+     */
     public static <T> List<List<T>> cut(List<T> things, ToLongFunction<T> bytes, long bytesMax) {
         List<List<T>> parts = new ArrayList<>();
         List<T> part = new ArrayList<>();

@@ -6,7 +6,7 @@ import akkord.protocol.domain.TopicId;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Tells a node that was away whose files it need not keep. */
+/** Tells a returning node which of its topics have been deleted. */
 final class FindDeletedTopicsHandler implements CommandHandler<FindDeletedTopics, DeletedTopics> {
 
     @Override

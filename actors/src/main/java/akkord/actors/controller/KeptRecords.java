@@ -4,15 +4,15 @@ import akkord.protocol.metadata.Incarnation;
 import akkord.protocol.metadata.NodeImage;
 import org.jspecify.annotations.Nullable;
 
-/** What a node that starts anew still has of the records it ever counted as stored. */
+/** How many of its stored records a restarted node still has. */
 enum KeptRecords {
     ALL,
-    /** The machine went down with it, or a log lost some. */
+    /** The machine crashed, or a log lost records. */
     MOST,
-    /** It was removed, or has another data folder. */
+    /** The node was removed, or has a different data folder. */
     NOTHING;
 
-    /** @param former as which it was registered last; null: it was not */
+    /** @param former the node's previous registration; null if there is none */
     static KeptRecords of(@Nullable NodeImage former, NodeImage node) {
         if (former == null) return NOTHING;
         if (node.hasRecordsOf(former)) return ALL;

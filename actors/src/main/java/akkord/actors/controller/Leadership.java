@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What nodes that come and go, and requests for another leader, change in the partitions of all topics. */
+/** Computes the partition changes, across all topics, caused by nodes that join or leave and by elections. */
 public final class Leadership {
 
     private final ControllerState state;
@@ -23,7 +23,7 @@ public final class Leadership {
     private final Set<Integer> live;
     private final Set<Integer> leaving;
 
-    /** @param node the news: who is what it says from now on, whatever {@code state} says; or null */
+    /** @param news node statuses that override those in {@code state} */
     private Leadership(
             ControllerState state, ControllerRules rules, ReplicaRules replicaRules, Map<Integer, NodeStatus> news) {
         this.state = state;
@@ -40,7 +40,7 @@ public final class Leadership {
         return new Leadership(state, rules, replicaRules, Map.of());
     }
 
-    /** With {@code node} being {@code status} from now on, whatever {@code state} says. */
+    /** Treats {@code node} as having {@code status}, whatever {@code state} says. */
     static Leadership with(
             ControllerState state, ControllerRules rules, ReplicaRules replicaRules, int node, NodeStatus status) {
         return new Leadership(state, rules, replicaRules, Map.of(node, status));
@@ -53,7 +53,7 @@ public final class Leadership {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    /** A new partition: every live replica is in sync, since there is nothing to have. */
+    /** The image of a new partition. Every live replica is in sync, since there are no records yet. */
     static PartitionImage first(List<Integer> replicas, Set<Integer> live) {
         List<Integer> inSync = replicas.stream().filter(live::contains).toList();
         int leader = inSync.isEmpty() ? PartitionImage.NO_LEADER : inSync.get(0);
@@ -64,12 +64,16 @@ public final class Leadership {
         return everywhere(change -> change.lost(node).result());
     }
 
-    /** {@code node} came back as the process it was. */
+    /** A node has returned without restarting. */
     List<PartitionChanges> afterReturn() {
         return everywhere(PartitionChange::result);
     }
 
-    /** {@code node} started anew. @param remains what it still has of all that it ever counted as stored */
+    /**
+     * {@code node} has restarted.
+     *
+     * @param remains how many of its stored records it still has
+     */
     List<PartitionChanges> afterRestart(int node, KeptRecords remains) {
         return everywhere(change -> restarted(change, node, remains).result());
     }
@@ -82,7 +86,7 @@ public final class Leadership {
         };
     }
 
-    /** The partitions whose first replica can lead, but does not. */
+    /** Elects the preferred replica wherever it can lead but does not. */
     List<PartitionChanges> preferred() {
         return everywhere(change -> change.electPreferred().result());
     }

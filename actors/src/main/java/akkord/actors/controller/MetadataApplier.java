@@ -19,12 +19,12 @@ public final class MetadataApplier {
     private MetadataApplier() {}
 
     /**
-     * The image after {@code update}: the same one for what is repeated or outdated. Nothing when a delta is
-     * missing between the two, or there is no image yet: ask for the whole with
-     * {@link akkord.protocol.controller.ControllerCommand.Subscribe}.
+     * Returns the image after {@code update}, which is unchanged for a repeated or outdated update. Returns empty if a
+     * delta is missing or there is no image yet; the caller then requests the whole image with {@link
+     * akkord.protocol.controller.ControllerCommand.Subscribe}.
      *
-     * <p>Also a whole image may be outdated: a controller that was frozen answers whoever had asked it before it
-     * learns that there is another. To go back would make a node delete topics that were created since.
+     * <p>A whole image can be outdated too: a controller that was paused answers earlier requests before it learns of
+     * its successor. Applying that image would make the node delete topics created since.
      */
     public static Optional<MetadataImage> apply(MetadataImage image, MetadataUpdate update) {
         if (update instanceof Whole whole) return Optional.of(isOutdated(whole, image) ? image : whole.image());
@@ -34,7 +34,7 @@ public final class MetadataApplier {
         return Optional.of(next(image, delta));
     }
 
-    /** Whether {@code whole} is the same cluster's as {@code image}, and of earlier. */
+    /** Whether {@code whole} is an older image of the same cluster. */
     private static boolean isOutdated(Whole whole, MetadataImage image) {
         return whole.image().clusterId().equals(image.clusterId())
                 && whole.image().version() < image.version();

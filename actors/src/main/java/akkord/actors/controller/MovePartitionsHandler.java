@@ -13,7 +13,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Makes the balancer's moves. The balancer may be outdated, or one of two: no copy and no operator's choice depends on its being right. */
+/**
+ * Validates and applies the balancer's moves. The balancer may be outdated or run twice, so these checks protect
+ * replicas and operators' reassignments whatever it requests.
+ */
 final class MovePartitionsHandler implements CommandHandler<MovePartitions, PartitionsMoved> {
     private final ControllerRules rules;
     private final ReplicaRules replicaRules;
@@ -56,7 +59,10 @@ final class MovePartitionsHandler implements CommandHandler<MovePartitions, Part
         return true;
     }
 
-    /** An added replica that is not in the new target goes at once. */
+    /**
+     * Whether the move keeps the replication factor and every needed copy. An added replica that is not in the new
+     * target is dropped at once.
+     */
     private static boolean keepsCopies(PartitionImage before, List<Integer> target) {
         return target.size() == before.replicationFactor()
                 && Outcomes.repeated(target).isEmpty()

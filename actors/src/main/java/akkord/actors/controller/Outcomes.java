@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects one {@link TopicResult} for each thing asked, in its order. */
+/** Collects one {@link TopicResult} for each item of a request, in order. */
 public final class Outcomes {
 
     private final long version;
@@ -27,7 +27,7 @@ public final class Outcomes {
         this.version = state.version();
     }
 
-    /** Records what {@code attempt} makes, or why it was refused. */
+    /** Records the topic that {@code attempt} returns, or its refusal. */
     void attempt(@Nullable String name, @Nullable TopicId id, Supplier<TopicImage> attempt) {
         try {
             results.add(done(attempt.get()));
@@ -36,7 +36,7 @@ public final class Outcomes {
         }
     }
 
-    /** As {@link #attempt}, for what has no topic image to show. */
+    /** Like {@link #attempt}, for items that are not topics. */
     void attemptPlain(@Nullable String name, Runnable attempt) {
         try {
             attempt.run();
@@ -46,14 +46,17 @@ public final class Outcomes {
         }
     }
 
-    /** @param event what follows from the request: its version shows the changes; without one the present does */
+    /**
+     * @param event the request's event; the results carry the image version after it, or the current version if it is
+     *     null
+     */
     TopicResults results(@Nullable ControllerEvent event) {
         long shownBy = event == null ? version : version + 1;
         return new TopicResults(
                 results.stream().map(result -> shownBy(shownBy, result)).toList());
     }
 
-    /** The same, shown by an image that is so many versions later. */
+    /** Raises the image version in the results by {@code versions}. */
     public static TopicResults shownLater(TopicResults results, int versions) {
         return new TopicResults(results.results().stream()
                 .map(result -> shownBy(result.version() + versions, result))
@@ -77,7 +80,7 @@ public final class Outcomes {
         return new RefusedException(code, sentence);
     }
 
-    /** What occurs more than once. */
+    /** The elements that occur more than once. */
     static <T> Set<T> repeated(Collection<T> things) {
         Set<T> seen = new HashSet<>();
         Set<T> repeated = new HashSet<>();

@@ -4,7 +4,7 @@ import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.protocol.domain.ErrorCode;
 
-/** Counts the partitions a request makes against the limits, so that a slip of the keyboard does not fill the cluster. */
+/** Counts a request's new partitions against the limits, so that a typo cannot fill the cluster. */
 final class PartitionBudget {
 
     private final ControllerLimits limits;

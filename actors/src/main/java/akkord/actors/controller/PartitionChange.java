@@ -10,17 +10,16 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * One decision on one partition: set what is to be different, then take the {@link #result}, which completes a
- * reassignment whose new replicas are in sync, keeps the eligible leader replicas and elects a leader where one is
- * needed, in this order:
- *
+ * Builds one decision on one partition: describe the change, then call {@link #result}. That completes a reassignment
+ * whose new replicas are in sync, updates the eligible leader replicas, and elects a leader if needed, in this order of
+ * preference:
  * <ol>
- *   <li>the present leader, if it is in sync and up
- *   <li>an in-sync replica that is up, the first in the order of the replicas
- *   <li>the present leader, if it is in sync and on its way out
- *   <li>an eligible leader replica that is up
- *   <li>the last known leader, when nobody is in sync or eligible any more: it lacks the least
- *   <li>any replica that is up, where the topic allows that records get lost; one that is still being added comes last
+ * <li>the current leader, if it is in sync and up
+ * <li>the first in-sync replica that is up, in the order of the replicas
+ * <li>the current leader, if it is in sync and shutting down
+ * <li>an eligible leader replica that is up
+ * <li>the last known leader, if no replica is in sync or eligible: it lacks the fewest records
+ * <li>any replica that is up, if unclean elections are allowed; one that is still being added comes last
  * </ol>
  */
 final class PartitionChange {
@@ -45,12 +44,12 @@ final class PartitionChange {
     private int leaderCommitsBy = Integer.MAX_VALUE;
 
     /**
-     * What a decision on a partition depends on besides it.
+     * The inputs of a decision besides the partition itself.
      *
      * @param live nodes that are up
-     * @param leaving nodes that serve still, but not for long
-     * @param minInSync by replicas: with fewer of them in sync nobody commits
-     * @param uncleanElection {@code unclean.leader.election.enable} of its topic
+     * @param leaving nodes that are shutting down but still serve
+     * @param minInSync for a list of replicas, the number in sync below which no leader commits
+     * @param uncleanElection the topic's {@code unclean.leader.election.enable}
      */
     record Surroundings(
             Set<Integer> live,
@@ -78,9 +77,10 @@ final class PartitionChange {
     }
 
     /**
-     * As a leader has proposed: a decision even where it changes nothing, so that what it proposed before is over.
+     * Applies a leader's proposal. Bumps the partition epoch even if nothing changes, which invalidates earlier
+     * proposals.
      *
-     * @param minInSync with fewer in sync the leader commits nothing, as far as it knows
+     * @param minInSync the {@code min.insync.replicas} in effect on the leader
      */
     PartitionChange inSync(List<Integer> nodes, int minInSync) {
         inSync = nodes;
@@ -89,7 +89,10 @@ final class PartitionChange {
         return this;
     }
 
-    /** The last one keeps its place, because it alone is known to hold every committed record. */
+    /**
+     * Removes the node from the in-sync replicas, unless it is the last: then only it is known to have every committed
+     * record.
+     */
     PartitionChange lost(int node) {
         List<Integer> rest = without(inSync, List.of(node));
         if (!rest.isEmpty()) inSync = rest;
@@ -97,35 +100,42 @@ final class PartitionChange {
     }
 
     /**
-     * The node or its log alone has started anew with all its records: others lead before it, and it in no epoch of its
-     * former self. It stays in sync: that others still stand as up here does not say that they are, as when all
-     * nodes were killed at once, and whoever has all that was committed is not given up for one that may not return.
+     * The node or its log has restarted with all records. Other replicas are preferred as leader, and it leads only in
+     * a new epoch. It stays in sync, because replicas that are recorded as up may be down, as when all nodes were
+     * killed at once, and may never return.
      */
     PartitionChange restarted(int node) {
         if (!around.rules().mayLeadOn(node)) notAgain = node;
         return this;
     }
 
-    /** The node's replica has lost records, and what the leader knows of it is of before: all begin anew. */
+    /** The replica has lost records, so the leader's record of its progress is outdated. Starts a new leader epoch. */
     PartitionChange reopenedWithLosses(int node) {
         renewed = true;
         return restartedWithLosses(node);
     }
 
-    /** The node is up, its replica serves nobody: whoever else has all that was committed leads in its stead. */
+    /**
+     * The node is up but its replica is offline. Another replica with all committed records takes over, if there is
+     * one.
+     */
     PartitionChange offline(int node) {
         return othersAreInSync(node) || othersAreEligible(node) ? unusable(node) : this;
     }
 
-    /** Its disk is full. Where nobody else is in sync it stays, for those who read, and to tell the others why. */
+    /**
+     * The replica's disk is full. If no other replica is in sync it stays, to serve reads and to return the error to
+     * producers.
+     */
     PartitionChange cannotWrite(int node) {
         return othersAreInSync(node) ? unusable(node) : this;
     }
 
     /**
-     * Its log is damaged and is to go: it is neither in sync nor eligible any more, and what a leader knows of it is of before.
-     * Where nobody else has everything nothing changes, for then it must not go. Where producers would have to wait for its copy, while
-     * another replica is away, it only leads no more: that one may need what it cannot read from here.
+     * The replica's log is damaged and is to be discarded. Removes it from the in-sync and eligible replicas and starts
+     * a new leader epoch. Changes nothing if no other replica has all records. If another replica is out of sync and
+     * producers would have to wait for the copy, it only loses leadership, since that replica may need records that
+     * cannot be read here.
      */
     PartitionChange damaged(int node) {
         if (!othersAreInSync(node) && !othersAreEligible(node)) return this;
@@ -156,7 +166,7 @@ final class PartitionChange {
         return inSync.stream().anyMatch(other -> other != node && isLive(other));
     }
 
-    /** The same of a node that may have lost records, which therefore is neither in sync nor eligible any more. */
+    /** Like {@link #restarted} for a node that may have lost records. It is no longer in sync or eligible. */
     PartitionChange restartedWithLosses(int node) {
         boolean wasLast = inSync.equals(List.of(node));
         inSync = around.rules().afterLossyRestart(inSync, node);
@@ -166,7 +176,7 @@ final class PartitionChange {
         return restarted(node);
     }
 
-    /** Its data folder is a new one: whoever else has a copy lacks less, and must come before it. */
+    /** The node has a new data folder, so any replica with a copy is preferred to it. */
     PartitionChange restartedWithNothing(int node) {
         restartedWithLosses(node);
         if (!lastKnown.contains(node)) return this;
@@ -175,7 +185,7 @@ final class PartitionChange {
         return this;
     }
 
-    /** The node itself where nobody else has a copy. */
+    /** The other replicas, most complete first; the node itself if there are none. */
     private List<Integer> othersByWhatTheyLack(int node) {
         List<Integer> others = Stream.of(eligible, without(replicas, adding), adding)
                 .flatMap(List::stream)
@@ -195,14 +205,14 @@ final class PartitionChange {
         return this;
     }
 
-    /** As an operator asks: takes the place of any reassignment under way, and pins the partition. */
+    /** An operator's reassignment. Replaces any running reassignment, and pins the partition. */
     PartitionChange reassign(List<Integer> target) {
         pinned = true;
         balancing = false;
         return towards(target);
     }
 
-    /** As the balancer asks: the first of {@code target} leads as soon as there is nothing left to copy. */
+    /** A move of the balancer. The first node of {@code target} leads as soon as nothing is left to copy. */
     PartitionChange balance(List<Integer> target) {
         towards(target);
         balancing = !adding.isEmpty();
@@ -240,13 +250,13 @@ final class PartitionChange {
         return this;
     }
 
-    /** {@link #before} itself where nothing changes. */
+    /** Returns {@link #before} itself if nothing changes. */
     PartitionImage result() {
         completeReassignment();
-        // as long as nobody leads nothing is committed, however many are in sync
+        // Without a leader nothing is committed, however many replicas are in sync.
         keepEligible(eligible, Integer.MAX_VALUE);
         int leader = elect();
-        // who was not in sync until it was elected may be all that a move has waited for
+        // The election may have brought in sync the last replica that a move waited for.
         if (completeReassignment()) leader = elect();
         boolean newEpoch = leader != before.leader()
                 || (leader == notAgain && leader != PartitionImage.NO_LEADER)
@@ -272,7 +282,7 @@ final class PartitionChange {
                 balancing);
     }
 
-    /** Not while it would leave fewer copies of what is committed than the topic asks for. */
+    /** Completes a reassignment, unless that would leave fewer in-sync replicas than the topic requires. */
     private boolean completeReassignment() {
         if (adding.isEmpty() && removing.isEmpty()) return false;
         List<Integer> staying = without(inSync, removing);
@@ -307,7 +317,10 @@ final class PartitionChange {
         return leader == PartitionImage.NO_LEADER ? leader : uncleanly(leader);
     }
 
-    /** Half a copy that leads ends its move, and the whole replica is deleted: a move that nobody asked for must not cost that. */
+    /**
+     * Prefers replicas that are not being added. An incomplete copy that leads ends its move, which deletes the
+     * complete replica, so in a move of the balancer it is elected only on an operator's request.
+     */
     private int electAnybody() {
         int former = first(node -> isLive(node) && !adding.contains(node));
         return former != PartitionImage.NO_LEADER || (balancing && !uncleanAsked) ? former : first(this::isLive);
@@ -332,7 +345,7 @@ final class PartitionChange {
         return around.live().contains(node) && node != unable;
     }
 
-    /** It commits from here on, if enough are in sync. */
+    /** Updates the eligible replicas for a leader that may now commit, if enough replicas are in sync. */
     private int settled(int leader) {
         int needed = around.rules().enoughInSync(around.minInSync(replicas), leaderCommitsBy);
         keepEligible(eligible, image(leader, 0, 0).leastInSync(needed));
@@ -340,14 +353,17 @@ final class PartitionChange {
         return leader;
     }
 
-    /** From the eligible: those that were in sync, all of them away, lack nothing either. */
+    /**
+     * Elects an eligible replica. The former in-sync replicas, all down, have every committed record and become
+     * eligible.
+     */
     private int alone(int leader) {
         eligible = Stream.concat(eligible.stream(), inSync.stream()).distinct().toList();
         inSync = List.of(leader);
         return settled(leader);
     }
 
-    /** Nobody else is known to have what this leader has from here on. */
+    /** After an unclean election, no other replica is known to have the leader's records. */
     private int uncleanly(int leader) {
         inSync = List.of(leader);
         eligible = List.of();

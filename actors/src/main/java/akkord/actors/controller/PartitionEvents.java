@@ -12,21 +12,21 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Tells the cluster log of leaders and in-sync replicas that changed: each change in its own line as long as they are
- * few; else those to which the same happened share a line, which names them all.
+ * Writes changes of leaders and in-sync replicas to the cluster log. Few changes get a line each; otherwise partitions
+ * with the same change share a line that lists them.
  */
 final class PartitionEvents {
 
-    /** So many partitions may change at once with a line for each change. */
+    /** Up to this many changed partitions get lines of their own. */
     static final int ALONE_MAX = 200;
 
-    /** A line crosses nodes, whose messages are bounded. */
+    /** The most partitions listed in one line, because lines are sent between nodes in messages of limited size. */
     private static final int NAMES_MAX = 100;
 
     private final ClusterEvents events;
     private final LongSupplier nowMillis;
 
-    /** Partitions without a leader, as far as this controller has seen it, and since when. */
+    /** The partitions that this controller has seen lose their leader, and when they lost it. */
     private final Map<String, Long> leaderlessSince = new HashMap<>();
 
     PartitionEvents(ClusterEvents events, LongSupplier nowMillis) {
@@ -35,12 +35,12 @@ final class PartitionEvents {
     }
 
     /**
-     * Why something changed.
+     * The reason for a change.
      *
      * @param clause such as "node 1 is DOWN"
-     * @param gone the node that serves no more and has not handed over, or -1
-     * @param silentMillis for how long nothing was heard of it; 0: nobody knows
-     * @param lacking the node that came back without some of its records, or -1
+     * @param gone the node that stopped serving without handing over, or -1
+     * @param silentMillis how long that node had been unreachable; 0 if unknown
+     * @param lacking the node that returned without some of its records, or -1
      */
     record Cause(String clause, int gone, long silentMillis, int lacking) {
         static Cause of(String clause) {
@@ -96,12 +96,12 @@ final class PartitionEvents {
         });
     }
 
-    /** Those that nobody leads, as far as is remembered. */
+    /** The partitions known to have no leader. */
     Set<String> leaderless() {
         return Set.copyOf(leaderlessSince.keySet());
     }
 
-    /** A topic made anew under that name begins with nothing. */
+    /** Forgets a deleted topic's partitions, so that a new topic of that name does not inherit their state. */
     void deleted(String topic, int partitions) {
         for (int number = 0; number < partitions; number++) leaderlessSince.remove(topic + "-" + number);
     }
@@ -115,7 +115,7 @@ final class PartitionEvents {
         return change.before().leader() == cause.gone() ? cause.silentMillis() : 0;
     }
 
-    /** How long nobody has led. */
+    /** Describes how long the partition had no leader. */
     private String pause(Change change, Cause cause, long now) {
         if (change.before().hasLeader()) {
             if (change.before().leader() != cause.gone()) return "without a break";
@@ -129,10 +129,10 @@ final class PartitionEvents {
                 : "after " + (now - since) + " ms without";
     }
 
-    /** What happened to a partition, but for its name, which stands between {@code head} and {@code tail}. */
+    /** A line without the partition's name, which goes between {@code head} and {@code tail}. */
     private record Line(String kind, String head, String tail, Map<String, String> details) {}
 
-    /** @param withEpoch which would keep apart partitions to which the same happened */
+    /** @param withEpoch false for shared lines, where the epoch would make equal changes differ */
     private List<Line> lines(Change change, Cause cause, long now, boolean withEpoch) {
         String why = ": " + cause.clause();
         PartitionImage before = change.before();
@@ -193,7 +193,7 @@ final class PartitionEvents {
         events.tell(line.kind(), message, details);
     }
 
-    /** With the time without a leader, where there was one and it is known. */
+    /** Adds the time without a leader, if there was any and it is known. */
     private Map<String, String> withPause(Map<String, String> details, Change change, Cause cause, long now) {
         long millis = change.before().hasLeader()
                 ? silence(change, cause)

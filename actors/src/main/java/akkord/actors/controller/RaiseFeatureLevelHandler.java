@@ -6,7 +6,7 @@ import akkord.protocol.controller.ControllerCommand.RaiseFeatureLevel;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.FeatureLevel;
 
-/** Ends a rolling upgrade: from here on the cluster uses what older nodes cannot read, and takes none of them in. */
+/** Finishes a rolling upgrade. The cluster then uses formats that older nodes cannot read, and refuses such nodes. */
 final class RaiseFeatureLevelHandler implements CommandHandler<RaiseFeatureLevel, FeatureLevelResult> {
 
     @Override

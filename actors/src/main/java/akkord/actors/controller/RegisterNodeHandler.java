@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a node in: a new one, one that started anew, or one whose endpoints changed. */
+/** Registers a node that is new, has restarted, or has changed its endpoints. */
 final class RegisterNodeHandler implements CommandHandler<RegisterNode, StatusReply<String>> {
 
     private final ControllerRules rules;
@@ -72,7 +72,10 @@ final class RegisterNodeHandler implements CommandHandler<RegisterNode, StatusRe
                 FeatureLevel.tooOld(node.id(), node.featureLevelMax(), state.featureLevel())));
     }
 
-    /** A dead process must not take the place of its successor, whose records would then count as lost. */
+    /**
+     * Refuses the late registration of a dead process. It would replace its successor, whose records would then count
+     * as lost.
+     */
     private static Optional<Refusal> late(ControllerState state, NodeImage node) {
         NodeImage before = state.nodes().get(node.id());
         if (before == null || !Incarnation.isBefore(node.incarnation(), before.incarnation())) return Optional.empty();
@@ -82,8 +85,8 @@ final class RegisterNodeHandler implements CommandHandler<RegisterNode, StatusRe
     }
 
     /**
-     * Two processes with one id would fight for the same partitions. A process at the former one's address has
-     * taken its place, as has one on the controller's own node, which lives with the controller.
+     * Refuses a second running process with the same node id. The former process is known to be gone if the new one has
+     * its address, or if the id is that of the controller's own node.
      */
     private Optional<Refusal> sameIdElsewhere(ControllerState state, NodeImage node) {
         NodeImage before = state.nodes().get(node.id());

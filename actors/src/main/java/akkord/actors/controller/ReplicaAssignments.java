@@ -6,7 +6,7 @@ import akkord.protocol.domain.ErrorCode;
 import java.util.List;
 import java.util.Set;
 
-/** Checks replicas that a request names itself. */
+/** Validates explicit replica assignments in a request. */
 final class ReplicaAssignments {
 
     private ReplicaAssignments() {}

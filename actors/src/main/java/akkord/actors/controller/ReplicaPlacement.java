@@ -17,11 +17,10 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the replicas of new partitions go. The preferred leader is the live node that leads least, the others
- * are those with the fewest replicas, on racks the partition does not use yet where there are such; nodes that
- * are not up come last, drained ones just before them.
- * Chance, from the seed, decides between equals, so that the followers of one node's
- * partitions are not all on one other node.
+ * Places the replicas of new partitions. The preferred leader is the live node with the fewest leaderships. Followers
+ * are the nodes with the fewest replicas, on unused racks if possible. Drained nodes come after the others, and nodes
+ * that are not up come last. Ties are broken at random from the seed, so that one node's partitions do not all have the
+ * same follower.
  */
 final class ReplicaPlacement {
 
@@ -76,7 +75,7 @@ final class ReplicaPlacement {
             .thenComparingInt(Candidate::leaderships)
             .thenComparingInt(Candidate::replicas);
 
-    /** Nodes that name no rack count as each on its own. */
+    /** A node without a rack counts as a rack of its own. */
     private static Comparator<Candidate> follower(Set<@Nullable String> racks) {
         return Comparator.comparing(Candidate::isAway)
                 .thenComparing(candidate -> candidate.drained)
@@ -103,7 +102,7 @@ final class ReplicaPlacement {
         }
     }
 
-    /** A node with what it has so far. */
+    /** A node with its counts of leaderships and replicas. */
     private static final class Candidate {
         private final NodeImage node;
         private boolean drained;

@@ -10,61 +10,73 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions on which it rests that no committed record is lost at an election, each by itself. Tests replace one
- * at a time to show what goes wrong without it.
+ * The rules that keep elections from losing committed records, one per method. Tests override one at a time to show
+ * that it is needed.
  */
 class ReplicaRules {
 
     static final ReplicaRules KAFKA = new ReplicaRules();
 
-    /** A proposal of in-sync replicas was made in knowledge of the last decision. */
+    /** Whether a proposal of in-sync replicas is based on the latest decision. */
     boolean isUpToDate(PartitionImage partition, int partitionEpoch) {
         return partitionEpoch == partition.partitionEpoch();
     }
 
-    /** Who joins is up, and is the very process whose fetches the leader has seen (KIP-903). */
+    /** A joining replica must be up, and be the same process whose fetches the leader has seen (KIP-903). */
     boolean mayJoin(@Nullable NodeImage node, InSyncMember member) {
         return node != null && node.status() == NodeStatus.UP && node.epoch() == member.epoch();
     }
 
-    /** What a process of that node that may have lost records leaves of {@code replicas}: all but the node. */
+    /** Removes a node that may have lost records from {@code replicas}. */
     List<Integer> afterLossyRestart(List<Integer> replicas, int node) {
         return without(replicas, List.of(node));
     }
 
     /**
-     * Whether a process leads on in the epoch its former self led in: never. What that wrote last may be gone while
-     * others have it, and would be written anew in its place.
+     * A restarted leader never continues in its old epoch. It may have lost its last records while followers have them,
+     * and would write different ones at the same offsets.
      */
     boolean mayLeadOn(int restarted) {
         return false;
     }
 
-    /** Who is no replica any more drops its log: should it become one again, nothing it said before may count. */
+    /**
+     * Removing a replica starts a new leader epoch. Its log is deleted, so its earlier fetches must not count if it is
+     * added again.
+     */
     boolean mayKeepEpoch(List<Integer> replicasBefore, List<Integer> replicas) {
         return replicas.containsAll(replicasBefore);
     }
 
-    /** Nobody has asked for a move of the balancer, so it costs no copy: the old replica stays until all that remain are in sync. */
+    /**
+     * A move of the balancer must not reduce redundancy: the old replica stays until all remaining replicas are in
+     * sync.
+     */
     boolean mayEndMove(List<Integer> target, List<Integer> inSync) {
         return inSync.containsAll(target);
     }
 
-    /** A damaged log goes: what its replica has said before must not bring it back among those who have everything. */
+    /**
+     * Discarding a damaged log starts a new leader epoch, so that the replica's earlier fetches cannot bring it back in
+     * sync.
+     */
     boolean mayKeepEpochOfDamaged() {
         return false;
     }
 
-    /** With so few in sync nothing is committed: the leader may not have heard yet what the topic asks for now. */
+    /**
+     * The number of in-sync replicas with which the leader may commit. It may not know the topic's current setting yet,
+     * so the smaller value counts.
+     */
     int enoughInSync(int topicAsksFor, int leaderCommitsBy) {
         return Math.min(topicAsksFor, leaderCommitsBy);
     }
 
     /**
-     * Who may lead besides the in-sync replicas (KIP-966): as long as these are too few nothing is committed, so that
-     * whoever left since then lacks nothing.
+     * The replicas that may lead besides the in-sync ones (KIP-966). While too few are in sync nothing is committed, so
+     * replicas that left in that time have every committed record.
      *
-     * @param minInSync with so many in sync the leader may commit
+     * @param minInSync the number of in-sync replicas with which the leader may commit
      */
     List<Integer> eligible(PartitionImage before, Collection<Integer> candidates, List<Integer> inSync, int minInSync) {
         if (inSync.size() >= minInSync) return List.of();

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node tells of its own replicas: others lead in the place of one that cannot be used, one whose log was opened
- * again leads in no epoch of before, and one whose log is damaged is copied anew from those who have everything.
+ * Handles a node's reports on its own replicas. An unusable replica loses leadership, a reopened one leads only in a
+ * new epoch, and a damaged one is released to be copied again.
  */
 final class ReportReplicasHandler implements CommandHandler<ReportReplicas, AlterPartitionsResult> {
 
@@ -59,7 +59,7 @@ final class ReportReplicasHandler implements CommandHandler<ReportReplicas, Alte
         return new IsrChanged(report.topic(), report.partition(), after, null);
     }
 
-    /** What is said of an epoch that is over was decided upon already; losses count whenever they are heard of. */
+    /** Ignores reports from an earlier leader epoch, which have been handled already. Losses count in any epoch. */
     private static PartitionImage after(PartitionChange change, PartitionImage before, int node, ReplicaReport report) {
         boolean current = before.leaderEpoch() <= report.leaderEpoch();
         return switch (report.news()) {

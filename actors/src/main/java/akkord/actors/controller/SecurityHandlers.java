@@ -31,7 +31,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Decides changes of users, ACLs and quotas: each thing asked for itself, all of a command in one event. */
+/**
+ * Decides changes of users, ACLs and quotas. Each item is validated separately, and all changes of a command go into
+ * one event.
+ */
 final class SecurityHandlers {
     private final long bytesMax;
 
@@ -72,7 +75,7 @@ final class SecurityHandlers {
         Map<Acl, Integer> mentions = new LinkedHashMap<>();
         for (AclFilter filter : command.filters())
             state.security().acls().matching(filter).forEach(acl -> mentions.merge(acl, 1, Integer::sum));
-        // denials go last: between two parts nobody has a right that it has neither before nor after
+        // Denials are removed last, so that a partial deletion grants no right that is denied both before and after.
         List<Acl> matched = mentions.keySet().stream()
                 .sorted(Comparator.comparing(Acl::permission))
                 .toList();
@@ -125,7 +128,7 @@ final class SecurityHandlers {
         return new Decision<>(new SecurityChanged(change), new SecurityResults(results, state.version() + 1, false));
     }
 
-    /** What does not grow is taken even above the bound, which may have been lowered. */
+    /** A change that does not increase the size is accepted even above the limit, which may have been lowered. */
     private Optional<Refusal> lackOfRoom(SecurityImage before, SecurityChange change) {
         long bytes = before.estimatedBytes();
         if (bytes + change.estimatedBytes() <= bytesMax

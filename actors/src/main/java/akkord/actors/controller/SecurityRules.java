@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a user, an ACL and a quota must be like. Each method throws {@link RefusedException}, with the code that Kafka has for it. */
+/** Validates users, ACLs and quotas. Each method throws {@link RefusedException} with Kafka's error code. */
 final class SecurityRules {
     private SecurityRules() {}
 
@@ -75,7 +75,7 @@ final class SecurityRules {
                     "the host is \"" + acl.host() + "\", expected *, an IP address or a network such as 10.0.0.0/8");
     }
 
-    /** With its address in the one spelling that connections are looked up by. */
+    /** Validates the entity, and normalizes its IP address to the form by which connections are looked up. */
     static QuotaEntity checked(QuotaEntity entity) {
         QuotaEntity.Name ip = entity.ip();
         if ((ip == null) == (entity.user() == null && entity.clientId() == null))

@@ -7,7 +7,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.metadata.TopicImage;
 
-/** Forgets that an operator has chosen the replicas of a topic's partitions. A reassignment under way goes on. */
+/** Unpins a topic's partitions, whose replicas an operator had chosen. A running reassignment continues. */
 final class UnpinTopicHandler implements CommandHandler<UnpinTopic, TopicResults> {
     private final ControllerRules rules;
     private final ReplicaRules replicaRules;

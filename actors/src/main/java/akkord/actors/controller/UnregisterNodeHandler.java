@@ -9,7 +9,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 
-/** Forgets a node that has gone for good. What it held stays assigned to it until that is moved to others. */
+/** Unregisters a node that is permanently gone. Its replicas stay assigned to it until they are moved. */
 final class UnregisterNodeHandler implements CommandHandler<UnregisterNode, StatusReply<Done>> {
 
     @Override

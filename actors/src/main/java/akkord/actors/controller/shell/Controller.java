@@ -42,11 +42,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The controller in its journal: has {@link ControllerCore} decide, then tells the nodes, the cluster log and the one who asked, in
- * this order, so that whoever was answered finds the change on its way to every node.
+ * The event-sourced controller. It lets {@link ControllerCore} decide and persists the events. Then it notifies the
+ * nodes, the cluster log and the requester, in this order, so that a change is on its way to every node before the
+ * response is sent.
  *
- * <p>Harmless in duplicate: a second one's first write is refused by the journal, whose sequence numbers it does
- * not know, and it stops before it has told anyone anything.
+ * <p>A second instance is harmless: the journal refuses its first write because of the sequence number, and it stops
+ * before it has sent anything.
  */
 public final class Controller implements Decider<ControllerEvent, ControllerState> {
 
@@ -81,7 +82,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
             Config config = actor.getSystem().settings().config().getConfig("akkord.controller");
             Gatherer.Bounds bounds = new Gatherer.Bounds(
                     config.getInt("commands-waiting-max"), config.getInt("commands-per-write-max"), Duration.ZERO);
-            // whoever asks for more than can wait, or of one that stops, asks again
+            // Commands are dropped when the queue is full or the controller stops; their senders retry.
             return Journaled.create(
                     PERSISTENCE_ID,
                     config.getInt("snapshot-every"),
@@ -92,7 +93,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
         });
     }
 
-    /** Leadership returns to the preferred replicas by itself. */
+    /** Periodically returns leadership to the preferred replicas, if that is enabled. */
     private static void rebalanceByAndBy(Self self, ControllerContext context) {
         if (!context.settings().flag("auto.leader.rebalance.enable")) return;
         Duration interval = Duration.ofSeconds(context.settings().number("leader.imbalance.check.interval.seconds"));
@@ -123,7 +124,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
         for (Object command : messages)
             if (command instanceof Subscribe subscribe) latest.put(subscribe.nodeId(), subscribe);
         for (Object command : messages) {
-            // who has asked again while the whole image was on its way is sent it once
+            // A node with several pending subscriptions gets the whole image only once.
             boolean isRepeated = command instanceof Subscribe subscribe && latest.get(subscribe.nodeId()) != subscribe;
             if (!isRepeated) decide((ControllerCommand) command, together);
         }
@@ -150,7 +151,10 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
         together.toTell.add(() -> replyTo.tell(reply));
     }
 
-    /** The answer names the version of the image that shows all of it, which grows with each part of the event. */
+    /**
+     * A response carries the image version that shows the whole change, and each part of a split event raises that
+     * version.
+     */
     @SuppressWarnings("unchecked")
     private static <R> R shownLater(R reply, int versions) {
         return versions > 0 && reply instanceof TopicResults results
@@ -158,7 +162,9 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
                 : reply;
     }
 
-    /** What is decided of several commands before any of it is persisted, and what is to be told after that, in order. */
+    /**
+     * The events of several commands that are persisted together, and the notifications to send afterwards, in order.
+     */
     private final class Together {
         private final List<ControllerEvent> events = new ArrayList<>();
         private final List<Runnable> toTell = new ArrayList<>();
@@ -168,14 +174,14 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
             this.state = state;
         }
 
-        /** How many parts it has become. */
+        /** Returns the number of parts into which the event was split. */
         int add(ControllerEvent event) {
             List<ControllerEvent> parts = EventParts.cut(event, EventParts.BYTES_MAX);
             parts.forEach(this::addPart);
             return parts.size();
         }
 
-        /** Each holds one large event, or many small ones. */
+        /** Groups the events into journal writes, each with one large event or many small ones. */
         List<List<ControllerEvent>> parts() {
             return EventParts.cut(events, EventParts::bytes, EventParts.BYTES_MAX);
         }

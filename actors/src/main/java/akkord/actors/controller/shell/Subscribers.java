@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who is sent the updates: one for each node, the last that asked, until the node is removed for good. Forgotten with the
- * controller: they ask again.
+ * The subscribers to metadata updates: the latest one of each node, until the node is unregistered. They are not
+ * persisted; nodes subscribe again to a new controller.
  *
- * <p>They are not watched. A system message to a process that has just taken the place of a killed one, before it is a
- * member, makes Artery (Akka 2.8.5) lose the first one after it has joined: it counts them anew from the moment it has
- * forgotten the killed one, and who receives them takes a number that has been before for a repetition. What is lost may
- * be the shard coordinator's watch of the killed process's region; the new one is then never given its shard.
+ * <p>Subscribers are not watched, because of a bug in Artery (Akka 2.8.5). If a system message goes to a process that
+ * has replaced a killed one but is not yet a member, the first system message after it joins is lost: the sender
+ * restarts its sequence numbers when it forgets the killed process, and the receiver takes the reused number for a
+ * duplicate. The lost message may be the shard coordinator's watch of the killed process's region, and the new process
+ * then never gets its shard.
  */
 final class Subscribers {
 
@@ -45,7 +46,7 @@ final class Subscribers {
         send(update, featureLevel, List.of(subscriber));
     }
 
-    /** The one on this node takes it as it is. */
+    /** The local subscriber gets the update without packing. */
     private void send(MetadataUpdate update, int featureLevel, Collection<ActorRef<MetadataUpdate>> to) {
         int partBytesMax =
                 Feature.LARGE_METADATA.isAllowedAt(featureLevel) ? UpdateParts.PART_BYTES_MAX : Integer.MAX_VALUE;

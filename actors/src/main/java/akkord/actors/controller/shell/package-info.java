@@ -1,5 +1,6 @@
 /**
- * The controller as an actor, one in the cluster: persists what its core decides, answers, and tells the nodes what has changed.
+ * The controller's actor, a cluster singleton. It persists the core's decisions, answers requests, and sends the
+ * changes to the nodes.
  */
 @NullMarked
 package akkord.actors.controller.shell;
