@@ -27,7 +27,7 @@ final class BalanceEvents {
             paused = !paused;
             clusterLog.tell(
                     paused ? "balance-paused" : "balance-resumed",
-                    paused ? "the balancer is paused" : "the balancer goes on",
+                    paused ? "the balancer is paused" : "the balancer has resumed",
                     Map.of());
         }
         long seconds = survey.settings().replaceAfterMillis() / 1000;

@@ -27,7 +27,7 @@ public final class Balancer {
     private final BalanceEvents events;
 
     private List<Move> proposed = List.of();
-    private @Nullable Occasion planned;
+    private @Nullable PlanTrigger planned;
     private long nextPlanMillis;
     private long awaitedVersion;
     private boolean requested;
@@ -38,7 +38,7 @@ public final class Balancer {
      *
      * @param version of the image while moves are running, otherwise 0
      */
-    private record Occasion(
+    private record PlanTrigger(
             BalanceSettings settings,
             Set<Integer> registered,
             Set<Integer> overdue,
@@ -88,16 +88,16 @@ public final class Balancer {
         if (!proposed.isEmpty() || image.version() < awaitedVersion) return List.of();
         Survey survey = survey(image, settings, List.of(), nowMillis);
         boolean evensOut = waitsFor(survey, nowMillis).isEmpty();
-        Occasion occasion = new Occasion(
+        PlanTrigger trigger = new PlanTrigger(
                 settings,
                 Set.copyOf(image.nodes().keySet()),
                 survey.overdue(),
                 nodes.changedMillis(),
                 evensOut,
                 busy ? image.version() : 0);
-        if (occasion.equals(planned) && nowMillis < nextPlanMillis) return List.of();
+        if (trigger.equals(planned) && nowMillis < nextPlanMillis) return List.of();
         if (planned != null && planned.nodesChangedMillis() != nodes.changedMillis()) history.liftBans();
-        planned = occasion;
+        planned = trigger;
         nextPlanMillis = nowMillis + limits.measureMillis();
         loads.retain(image);
         history.update(image, settings.paused(), nowMillis);

@@ -53,7 +53,7 @@ final class Planner {
             String why = whyLeave(node);
             if (why == null && plan.wouldBeFull(node)) why = "node " + node + " has no room for its copy any more";
             if (why == null && survey.history().isStalled(partition.id, node))
-                why = "node " + node + " does not get on with its copy";
+                why = "the copy on node " + node + " has stalled";
             if (why == null || image.reliesOn(node)) continue;
             List<Integer> back = PlannedPartition.exchange(
                     image.targetReplicas(), node, image.removingReplicas().get(0));

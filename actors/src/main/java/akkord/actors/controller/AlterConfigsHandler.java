@@ -123,7 +123,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (node != ALL_NODES && !state.nodes().containsKey(node))
                 throw refuse(ErrorCode.INVALID_REQUEST, "there is no node " + node);
             Map<String, String> present = state.nodeConfig().getOrDefault(node, Map.of());
-            Map<String, String> settings = nodeEdit.apply(present, keepingOrders(present, change));
+            Map<String, String> settings = nodeEdit.apply(present, keepingPauseAndDrain(present, change));
             refuseIfInvalid(BrokerConfigSchema.validateDynamic(settings));
             refuseIfInvalid(rules.settings().validateBounds(settings));
             if (node != ALL_NODES) refuseIfInvalid(BrokerBalanceKeys.validateForOneNode(settings.keySet()));
@@ -133,7 +133,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         }
 
         /** Keeps the balancer's pause and drain settings when a tool that does not know them replaces all settings. */
-        private static ConfigChange keepingOrders(Map<String, String> present, ConfigChange change) {
+        private static ConfigChange keepingPauseAndDrain(Map<String, String> present, ConfigChange change) {
             if (!change.replaceAll()) return change;
             List<ConfigOp> ops = new ArrayList<>(change.ops());
             for (String name : List.of(BalanceSettings.PAUSED, BalanceSettings.DRAINED))
@@ -183,14 +183,14 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         ConfigsChanged event() {
             return topics.isEmpty() && nodes.isEmpty() && groups.isEmpty()
                     ? null
-                    : new ConfigsChanged(Map.copyOf(topics), Map.copyOf(nodes), nobodyEligible(), Map.copyOf(groups));
+                    : new ConfigsChanged(Map.copyOf(topics), Map.copyOf(nodes), clearEligible(), Map.copyOf(groups));
         }
 
         /**
          * Clears the eligible leader replicas where {@code min.insync.replicas} is lowered, because the leader may now
          * commit records that they lack.
          */
-        private List<PartitionChanges> nobodyEligible() {
+        private List<PartitionChanges> clearEligible() {
             Map<Integer, Map<String, String>> newNodeConfig = new HashMap<>(state.nodeConfig());
             newNodeConfig.putAll(nodes);
             DurabilityDefaults before = new DurabilityDefaults(state.nodes(), state.nodeConfig(), rules.settings());
@@ -204,7 +204,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
                     int former = before.minInSync(topic.config(), partition.replicas());
                     int enough = after.minInSync(config, partition.replicas());
                     if (enough >= former || !mayLackRecords(partition, enough)) continue;
-                    PartitionChange change = leadership.change(topic, partition).nobodyEligible();
+                    PartitionChange change = leadership.change(topic, partition).clearEligible();
                     changed.put(topic, number, change.result());
                 }
             }

@@ -3,7 +3,7 @@ package akkord.actors.controller;
 import static akkord.actors.controller.ReplicaRules.without;
 
 import akkord.actors.controller.ControllerEvent.PartitionsChanged;
-import akkord.actors.controller.PartitionChange.Surroundings;
+import akkord.actors.controller.PartitionChange.ElectionContext;
 import akkord.protocol.controller.ControllerCommand.AlterReassignments;
 import akkord.protocol.controller.ControllerCommand.PartitionResult;
 import akkord.protocol.controller.ControllerCommand.PartitionResults;
@@ -59,12 +59,12 @@ final class AlterReassignmentsHandler implements CommandHandler<AlterReassignmen
                 .change(topic, before)
                 .reassign(target == null ? original : target)
                 .result();
-        Surroundings around = leadership.around(topic);
-        if (dropsCopies(before, after, around))
+        ElectionContext context = leadership.contextOf(topic);
+        if (dropsCopies(before, after, context))
             return invalid("too few of the replicas that would stay are in sync or eligible to lead, of "
                     + withAllRecords(before)
                     + ": acknowledged records would have fewer copies than min.insync.replicas; try again later");
-        if (dropsLastKnown(before, after) && !around.uncleanElection())
+        if (dropsLastKnown(before, after) && !context.uncleanElection())
             return invalid("nobody but node " + before.lastKnownLeaders().get(0)
                     + " is known to lack no more than a few records, and it would be no replica any more: start it, or"
                     + " elect a leader uncleanly first");
@@ -83,15 +83,15 @@ final class AlterReassignmentsHandler implements CommandHandler<AlterReassignmen
      * eligible ones. The new leader counts only if it was complete before, since the last known leader is elected
      * whatever it lacks. With unclean elections any leader counts.
      */
-    private static boolean dropsCopies(PartitionImage before, PartitionImage after, Surroundings around) {
+    private static boolean dropsCopies(PartitionImage before, PartitionImage after, ElectionContext context) {
         List<Integer> copies = withAllRecords(before);
-        List<Integer> staying = around.uncleanElection()
+        List<Integer> staying = context.uncleanElection()
                 ? withAllRecords(after)
                 : copies.stream().filter(after.replicas()::contains).toList();
         return staying.size() < copies.size()
                 && staying.size()
                         < Math.min(
-                                around.minInSync(after.replicas()),
+                                context.minInSync(after.replicas()),
                                 after.replicas().size());
     }
 

@@ -1,6 +1,6 @@
 package akkord.actors.controller;
 
-import akkord.actors.controller.PartitionChange.Surroundings;
+import akkord.actors.controller.PartitionChange.ElectionContext;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
@@ -92,12 +92,12 @@ public final class Leadership {
     }
 
     PartitionChange change(TopicImage topic, PartitionImage partition) {
-        return new PartitionChange(partition, around(topic));
+        return new PartitionChange(partition, contextOf(topic));
     }
 
-    Surroundings around(TopicImage topic) {
+    ElectionContext contextOf(TopicImage topic) {
         Map<String, String> config = topic.config();
-        return new Surroundings(
+        return new ElectionContext(
                 live,
                 leaving,
                 replicas -> defaults.minInSync(config, replicas),
@@ -108,11 +108,11 @@ public final class Leadership {
     private List<PartitionChanges> everywhere(Function<PartitionChange, PartitionImage> decide) {
         List<PartitionChanges> all = new ArrayList<>();
         for (TopicImage topic : state.topics().values()) {
-            Surroundings around = around(topic);
+            ElectionContext context = contextOf(topic);
             Map<Integer, PartitionImage> changed = new HashMap<>();
             for (int number = 0; number < topic.partitions().size(); number++) {
                 PartitionImage before = topic.partitions().get(number);
-                PartitionImage after = decide.apply(new PartitionChange(before, around));
+                PartitionImage after = decide.apply(new PartitionChange(before, context));
                 if (!after.equals(before)) changed.put(number, after);
             }
             if (!changed.isEmpty()) all.add(new PartitionChanges(topic.name(), changed));

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class PartitionChange {
 
     private final PartitionImage before;
-    private final Surroundings around;
+    private final ElectionContext context;
     private List<Integer> replicas;
     private List<Integer> inSync;
     private List<Integer> eligible;
@@ -51,7 +51,7 @@ final class PartitionChange {
      * @param minInSync for a list of replicas, the number in sync below which no leader commits
      * @param uncleanElection the topic's {@code unclean.leader.election.enable}
      */
-    record Surroundings(
+    record ElectionContext(
             Set<Integer> live,
             Set<Integer> leaving,
             ToIntFunction<List<Integer>> minInSync,
@@ -63,9 +63,9 @@ final class PartitionChange {
         }
     }
 
-    PartitionChange(PartitionImage before, Surroundings around) {
+    PartitionChange(PartitionImage before, ElectionContext context) {
         this.before = before;
-        this.around = around;
+        this.context = context;
         this.replicas = before.replicas();
         this.inSync = before.inSyncReplicas();
         this.eligible = before.eligibleLeaderReplicas();
@@ -105,7 +105,7 @@ final class PartitionChange {
      * killed at once, and may never return.
      */
     PartitionChange restarted(int node) {
-        if (!around.rules().mayLeadOn(node)) notAgain = node;
+        if (!context.rules().mayLeadOn(node)) notAgain = node;
         return this;
     }
 
@@ -144,12 +144,12 @@ final class PartitionChange {
             return this;
         }
         lossy = node;
-        renewed = !around.rules().mayKeepEpochOfDamaged();
+        renewed = !context.rules().mayKeepEpochOfDamaged();
         return unusable(node);
     }
 
     private boolean isNeeded(int node) {
-        int needed = before.leastInSync(around.minInSync(replicas));
+        int needed = before.leastInSync(context.minInSync(replicas));
         return inSync.contains(node) && inSync.size() == needed && inSync.size() < replicas.size();
     }
 
@@ -169,8 +169,8 @@ final class PartitionChange {
     /** Like {@link #restarted} for a node that may have lost records. It is no longer in sync or eligible. */
     PartitionChange restartedWithLosses(int node) {
         boolean wasLast = inSync.equals(List.of(node));
-        inSync = around.rules().afterLossyRestart(inSync, node);
-        eligible = around.rules().afterLossyRestart(eligible, node);
+        inSync = context.rules().afterLossyRestart(inSync, node);
+        eligible = context.rules().afterLossyRestart(eligible, node);
         if (wasLast && inSync.isEmpty()) lastKnown = List.of(node);
         lossy = node;
         return restarted(node);
@@ -181,12 +181,12 @@ final class PartitionChange {
         restartedWithLosses(node);
         if (!lastKnown.contains(node)) return this;
         lastKnown = without(lastKnown, List.of(node));
-        if (lastKnown.isEmpty()) lastKnown = othersByWhatTheyLack(node);
+        if (lastKnown.isEmpty()) lastKnown = othersByCompleteness(node);
         return this;
     }
 
     /** The other replicas, most complete first; the node itself if there are none. */
-    private List<Integer> othersByWhatTheyLack(int node) {
+    private List<Integer> othersByCompleteness(int node) {
         List<Integer> others = Stream.of(eligible, without(replicas, adding), adding)
                 .flatMap(List::stream)
                 .distinct()
@@ -235,7 +235,7 @@ final class PartitionChange {
         return nodes.stream().filter(replicas::contains).toList();
     }
 
-    PartitionChange nobodyEligible() {
+    PartitionChange clearEligible() {
         eligible = List.of();
         return this;
     }
@@ -261,7 +261,7 @@ final class PartitionChange {
         boolean newEpoch = leader != before.leader()
                 || (leader == notAgain && leader != PartitionImage.NO_LEADER)
                 || renewed
-                || !around.rules().mayKeepEpoch(before.replicas(), replicas);
+                || !context.rules().mayKeepEpoch(before.replicas(), replicas);
         PartitionImage same = image(leader, before.leaderEpoch(), before.partitionEpoch());
         if (!newEpoch && !asked && same.equals(before)) return before;
         return image(leader, before.leaderEpoch() + (newEpoch ? 1 : 0), before.partitionEpoch() + 1);
@@ -287,9 +287,9 @@ final class PartitionChange {
         if (adding.isEmpty() && removing.isEmpty()) return false;
         List<Integer> staying = without(inSync, removing);
         List<Integer> target = without(replicas, removing);
-        boolean enough = staying.size() >= Math.min(around.minInSync(target), target.size());
+        boolean enough = staying.size() >= Math.min(context.minInSync(target), target.size());
         if (!enough || staying.isEmpty() || !staying.containsAll(adding)) return false;
-        if (balancing && !around.rules().mayEndMove(target, inSync)) return false;
+        if (balancing && !context.rules().mayEndMove(target, inSync)) return false;
         preferred |= balancing;
         balancing = false;
         replicas = target;
@@ -301,7 +301,7 @@ final class PartitionChange {
     }
 
     private void keepEligible(List<Integer> candidates, int enough) {
-        eligible = around.rules().eligible(before, candidates, inSync, enough).stream()
+        eligible = context.rules().eligible(before, candidates, inSync, enough).stream()
                 .filter(node -> replicas.contains(node) && node != lossy)
                 .toList();
     }
@@ -313,7 +313,7 @@ final class PartitionChange {
         if (leader != PartitionImage.NO_LEADER) return alone(leader);
         boolean nobody = inSync.isEmpty() && eligible.isEmpty();
         if (nobody) leader = lastKnown.stream().filter(this::isLive).findFirst().orElse(PartitionImage.NO_LEADER);
-        if (leader == PartitionImage.NO_LEADER && (uncleanAsked || around.uncleanElection())) leader = electAnybody();
+        if (leader == PartitionImage.NO_LEADER && (uncleanAsked || context.uncleanElection())) leader = electAnyLive();
         return leader == PartitionImage.NO_LEADER ? leader : uncleanly(leader);
     }
 
@@ -321,7 +321,7 @@ final class PartitionChange {
      * Prefers replicas that are not being added. An incomplete copy that leads ends its move, which deletes the
      * complete replica, so in a move of the balancer it is elected only on an operator's request.
      */
-    private int electAnybody() {
+    private int electAnyLive() {
         int former = first(node -> isLive(node) && !adding.contains(node));
         return former != PartitionImage.NO_LEADER || (balancing && !uncleanAsked) ? former : first(this::isLive);
     }
@@ -332,7 +332,7 @@ final class PartitionChange {
         if (isReady(present) && present != notAgain) return present;
         int other = first(node -> isReady(node) && node != notAgain);
         if (other != PartitionImage.NO_LEADER) return other;
-        boolean serves = isLive(present) || around.leaving().contains(present) && present != unable;
+        boolean serves = isLive(present) || context.leaving().contains(present) && present != unable;
         boolean stays = inSync.contains(present) && serves;
         return stays ? present : first(this::isReady);
     }
@@ -342,12 +342,12 @@ final class PartitionChange {
     }
 
     private boolean isLive(int node) {
-        return around.live().contains(node) && node != unable;
+        return context.live().contains(node) && node != unable;
     }
 
     /** Updates the eligible replicas for a leader that may now commit, if enough replicas are in sync. */
     private int settled(int leader) {
-        int needed = around.rules().enoughInSync(around.minInSync(replicas), leaderCommitsBy);
+        int needed = context.rules().enoughInSync(context.minInSync(replicas), leaderCommitsBy);
         keepEligible(eligible, image(leader, 0, 0).leastInSync(needed));
         lastKnown = List.of();
         return leader;

@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akkord.actors.partition.append.PendingAppend;
@@ -18,6 +17,7 @@ import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionCommand.Append;
 import akkord.protocol.partition.PartitionCommand.EndTransaction;
+import akkord.protocol.partition.PartitionMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -71,7 +71,7 @@ final class AppendIntake {
         boolean crowded = replica.core().isCrowded() || unwritten.preparations.isFull();
         Admission verdict = firstVerdict(pending, crowded);
         if (!(verdict instanceof Admission.Refused) && transactions.isToJoin(pending)) transactions.join(pending);
-        else goOn(pending, verdict);
+        else route(pending, verdict);
     }
 
     /**
@@ -83,7 +83,7 @@ final class AppendIntake {
         EndTransaction lost = waited.isEmpty() ? null : transactions.lostEnd(joined);
         if (lost != null) endTransaction(lost);
         for (PendingAppend append : waited)
-            goOn(append, firstVerdict(append, replica.core().isCrowded()));
+            route(append, firstVerdict(append, replica.core().isCrowded()));
         write();
     }
 
@@ -104,7 +104,7 @@ final class AppendIntake {
         }
     }
 
-    private void goOn(PendingAppend pending, Admission verdict) throws DamagedLogException {
+    private void route(PendingAppend pending, Admission verdict) throws DamagedLogException {
         if (verdict instanceof Admission.Refused refused) refuse(pending, refused);
         else if (verdict instanceof Admission.Admitted && unwritten.preparations.isEmpty()) collect(pending);
         else {
@@ -117,7 +117,7 @@ final class AppendIntake {
 
     /** Handles the outcome of an append's preparation. */
     void takePrepared(PendingAppend append, Preparation.Outcome outcome) throws DamagedLogException {
-        if (!unwritten.preparations.isBack(append)) return;
+        if (!unwritten.preparations.finishPreparation(append)) return;
         if (outcome instanceof Preparation.Outcome.Prepared done) {
             append.prepared(done.batches());
             admitInTurn(append);

@@ -100,7 +100,7 @@ final class AppendWriter {
 
     /** Unless this throws, each append is answered or handed to the core. */
     void write(List<WrittenAppend> written, ByteBuffer[] batches) throws DamagedLogException {
-        answerThoseWhoDoNotWait(written);
+        answerAcksNone(written);
         try {
             log.append(batches, replica.state().leaderEpoch());
             if (diskIsFull) spaceAgain();
@@ -112,7 +112,7 @@ final class AppendWriter {
         }
     }
 
-    private void answerThoseWhoDoNotWait(List<WrittenAppend> appends) {
+    private void answerAcksNone(List<WrittenAppend> appends) {
         long logStart = log.logStartOffset();
         for (WrittenAppend append : appends) {
             if (append.acks() != Acks.NONE) continue;

@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akkord.actors.partition.replication.LeaderBatches;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.partition.PartitionCommand.Append;
@@ -10,6 +9,7 @@ import akkord.protocol.partition.PartitionCommand.AwaitRecords;
 import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import akkord.protocol.partition.PartitionCommand.FollowerFetched;
 import akkord.protocol.partition.PartitionCommand.ReplicaRecords;
+import akkord.protocol.partition.PartitionMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.core.ReplicaEvent;
@@ -10,6 +9,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;
 import akkord.protocol.partition.PartitionCommand.Closed;
+import akkord.protocol.partition.PartitionMessage;
 
 /**
  * Last phase: the log is closed and the replica has left the registry. Callers may still hold a reference, so it

@@ -47,7 +47,7 @@ public final class Compactor implements AutoCloseable {
     /**
      * Logs whose last pass failed or had nothing to do, and the {@link System#nanoTime} until which they are skipped.
      */
-    private final Map<LogCompaction, Long> resting = new HashMap<>();
+    private final Map<LogCompaction, Long> backoffUntil = new HashMap<>();
 
     /** Logs in which compaction found damage. They are skipped until they are reopened. */
     private final Set<LogCompaction> damaged = new HashSet<>();
@@ -106,7 +106,7 @@ public final class Compactor implements AutoCloseable {
         try {
             return next();
         } catch (RuntimeException unexpected) {
-            LOG.error("what is to be compacted could not be found out; it is tried again", unexpected);
+            LOG.error("could not select a log to compact; will retry", unexpected);
             return null;
         }
     }
@@ -123,12 +123,12 @@ public final class Compactor implements AutoCloseable {
     /** Returns the log that most needs compaction, and reserves it for the calling thread. */
     private synchronized @Nullable Due next() {
         Set<LogCompaction> open = new HashSet<>(context.logs().compacted());
-        resting.keySet().retainAll(open);
+        backoffUntil.keySet().retainAll(open);
         damaged.retainAll(open);
         Due most = null;
         for (LogCompaction log : open) {
             if (rate.isClosed()) return null;
-            if (underWay.contains(log) || damaged.contains(log) || isResting(log)) continue;
+            if (underWay.contains(log) || damaged.contains(log) || isBackingOff(log)) continue;
             Due due = due(log);
             if (due != null && (most == null || isBefore(due.cleanable(), most.cleanable()))) most = due;
         }
@@ -136,8 +136,8 @@ public final class Compactor implements AutoCloseable {
         return most;
     }
 
-    private boolean isResting(LogCompaction log) {
-        Long until = resting.get(log);
+    private boolean isBackingOff(LogCompaction log) {
+        Long until = backoffUntil.get(log);
         return until != null && until - System.nanoTime() > 0;
     }
 
@@ -156,11 +156,11 @@ public final class Compactor implements AutoCloseable {
             if (!log.progress().equals(handle.ownCompaction())) handle.tell(OwnMessage.Sweep.COMPACTION_PROGRESS);
             return log.isDue(cleanable, lastStableOffset, handle.compaction()) ? new Due(log, handle, cleanable) : null;
         } catch (IOException trouble) {
-            restFrom(log, trouble);
+            backOffAfter(log, trouble);
             return null;
         } catch (UncheckedIOException trouble) {
             // Thrown while listing a folder.
-            restFrom(log, new IOException(trouble));
+            backOffAfter(log, new IOException(trouble));
             return null;
         }
     }
@@ -169,7 +169,7 @@ public final class Compactor implements AutoCloseable {
         LogCompaction log = due.log();
         try {
             CompactionResult result = log.run(new Turns(due.handle(), allowed), budget());
-            if (result == null) restFor(log);
+            if (result == null) backOff(log);
             else
                 LOG.atDebug()
                         .addKeyValue("partition", log.partition())
@@ -181,13 +181,13 @@ public final class Compactor implements AutoCloseable {
         } catch (DamagedLogException damage) {
             leave(log, damage);
         } catch (IOException trouble) {
-            restFrom(log, trouble);
+            backOffAfter(log, trouble);
         } catch (RuntimeException unexpected) {
             LOG.atError()
                     .addKeyValue("partition", log.partition())
                     .setCause(unexpected)
                     .log("compaction has failed");
-            restFor(log);
+            backOff(log);
         } finally {
             synchronized (this) {
                 underWay.remove(log);
@@ -224,18 +224,18 @@ public final class Compactor implements AutoCloseable {
                                 Integer.toString(log.partition().partition())));
     }
 
-    private void restFrom(LogCompaction log, IOException trouble) {
+    private void backOffAfter(LogCompaction log, IOException trouble) {
         if (!log.isClosed() && !rate.isClosed())
             LOG.atWarn()
                     .addKeyValue("partition", log.partition())
                     .setCause(trouble)
                     .log("a log could not be compacted; it is tried again");
-        restFor(log);
+        backOff(log);
     }
 
-    private synchronized void restFor(LogCompaction log) {
+    private synchronized void backOff(LogCompaction log) {
         long millis = settings().number("log.cleaner.backoff.ms");
-        resting.put(log, System.nanoTime() + millis * 1_000_000);
+        backoffUntil.put(log, System.nanoTime() + millis * 1_000_000);
     }
 
     /** Running passes are abandoned soon. No data is lost by that. */

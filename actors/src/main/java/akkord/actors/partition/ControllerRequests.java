@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.core.ReplicaEffect.ProposeIsr;
 import akkord.actors.partition.core.ReplicaEffect.ReportDamage;
@@ -14,6 +13,7 @@ import akkord.protocol.controller.ControllerCommand.ReplicaReport;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.PartitionCommand.Assign;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.time.SteadyTime;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,10 @@ final class ControllerRequests {
     private long repeatFailureAtMillis = Long.MIN_VALUE;
 
     ControllerRequests(
-            PartitionContext context, TopicPartition partition, Assignment assignment, ActorRef<PartitionMessage> self) {
+            PartitionContext context,
+            TopicPartition partition,
+            Assignment assignment,
+            ActorRef<PartitionMessage> self) {
         this.context = context;
         this.partition = partition;
         this.assignment = assignment;
@@ -68,7 +71,7 @@ final class ControllerRequests {
         long loss = report.losses() ? losses.lost(partition) : 0;
         ReplicaNews news = report.losses() ? ReplicaNews.REOPENED_WITH_LOSSES : ReplicaNews.REOPENED;
         send(news, report.leaderEpoch()).whenComplete((outcome, failure) -> {
-            logIfFailed("the controller has not heard that the log was opened again", failure);
+            logIfFailed("could not report a reopened log to the controller", failure);
             PartitionImage image = outcome == null ? null : outcome.image();
             if (report.losses() && image != null) losses.lossIsRecorded(partition, loss);
             self.tell(new OwnMessage.ReturnAnswered(opening, image));
@@ -77,7 +80,7 @@ final class ControllerRequests {
 
     void reportDamage(ReportDamage report) {
         send(ReplicaNews.DAMAGED, report.leaderEpoch()).whenComplete((outcome, failure) -> {
-            logIfFailed("the controller has not heard that a log is damaged", failure);
+            logIfFailed("could not report a damaged log to the controller", failure);
             self.tell(new OwnMessage.DamageAnswered(outcome == null ? null : outcome.image()));
         });
     }
@@ -96,7 +99,7 @@ final class ControllerRequests {
         repeatFailureAtMillis = nowMillis + context.settings().reopenInterval().toMillis();
         send(news, assigned.image().leaderEpoch())
                 .whenComplete((outcome, failure) ->
-                        logIfFailed("the controller has not heard that a replica is " + news, failure));
+                        logIfFailed("could not report to the controller that a replica is " + news, failure));
     }
 
     /** The next failure is reported at once. */

@@ -49,7 +49,7 @@ final class Follower {
             if (!replica.core().awaits(position)) return;
             if (size > 0) append(bytes, position, records.highWatermark());
             replicated(position, records.highWatermark(), records.logStartOffset(), records.compaction(), size);
-            if (troubled && size > 0) overIt();
+            if (troubled && size > 0) recovered();
         } catch (DamagedLogException damaged) {
             throw damaged;
         } catch (IOException trouble) {
@@ -103,7 +103,7 @@ final class Follower {
             LOG.atWarn()
                     .addKeyValue("partition", replica.partition)
                     .setCause(trouble)
-                    .log("a follower cannot take over its leader's records; it tries again");
+                    .log("a follower cannot append the fetched records; will retry");
         troubled = true;
         space.missed(size);
         if (FolderCheck.isFull(trouble)) repair.diskIsFull();
@@ -113,11 +113,11 @@ final class Follower {
         replica.actor.scheduleOnce(pause, replica.actor.getSelf(), new OwnMessage.FollowAgain(position));
     }
 
-    private void overIt() {
+    private void recovered() {
         troubled = false;
         space.over();
         replica.controller.failureIsOver();
-        LOG.atInfo().addKeyValue("partition", replica.partition).log("the follower takes over records again");
+        LOG.atInfo().addKeyValue("partition", replica.partition).log("the follower appends fetched records again");
     }
 
     /** Resumes fetching after a failure, from the current log end offset. */

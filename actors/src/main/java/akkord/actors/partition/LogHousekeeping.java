@@ -106,7 +106,7 @@ public final class LogHousekeeping extends AbstractBehavior<LogHousekeeping.Tick
         try {
             context.logs().writeHighWatermarks();
         } catch (IOException trouble) {
-            getContext().getLog().warn("the high watermarks could not be written down", trouble);
+            getContext().getLog().warn("could not checkpoint the high watermarks", trouble);
         }
         return this;
     }

@@ -31,7 +31,7 @@ final class LogRelocation {
     }
 
     /** @throws IOException the log cannot be used any more */
-    void goOn() throws IOException {
+    void continueMove() throws IOException {
         Path before = log.folder();
         Outcome outcome = log.moveOn();
         if (outcome instanceof Outcome.Failed failed) stays(failed.folder(), failed.why());
@@ -46,7 +46,10 @@ final class LogRelocation {
     }
 
     private void stays(Path folder, IOException why) {
-        LOG.atWarn().addKeyValue("partition", replica.partition).setCause(why).log("a log stays where it is");
+        LOG.atWarn()
+                .addKeyValue("partition", replica.partition)
+                .setCause(why)
+                .log("could not move a log to another folder");
         replica.announce(
                 "log-not-moved",
                 replica.partition + " on node " + replica.context.nodeId() + " stays in " + log.folder()

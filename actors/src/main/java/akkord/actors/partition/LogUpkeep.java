@@ -47,7 +47,7 @@ final class LogUpkeep {
             LOG.atWarn()
                     .addKeyValue("partition", replica.partition)
                     .setCause(trouble)
-                    .log("old segments stay for now");
+                    .log("could not delete or roll old segments; will retry");
         }
     }
 

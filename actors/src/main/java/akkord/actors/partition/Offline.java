@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
@@ -8,6 +7,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;
+import akkord.protocol.partition.PartitionMessage;
 import java.io.IOException;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -52,7 +52,8 @@ final class Offline extends Phase {
 
     /** @param what describes the damage and its location */
     static Behavior<PartitionMessage> damaged(ReplicaLifecycle lifecycle, String what) {
-        Behavior<PartitionMessage> offline = enter(lifecycle, StorageRefusals.damaged(lifecycle.replica.partition, what), false);
+        Behavior<PartitionMessage> offline =
+                enter(lifecycle, StorageRefusals.damaged(lifecycle.replica.partition, what), false);
         lifecycle.repair.found(what);
         return offline;
     }
@@ -80,7 +81,7 @@ final class Offline extends Phase {
         boolean caughtUp = replica.assignment.isCaughtUpBy(assign);
         if (caughtUp || replica.assignment.isNews(assign)) replica.assignment.take(assign);
         replica.controller.reportFailure(ReplicaNews.OFFLINE);
-        lifecycle.repair.goOn();
+        lifecycle.repair.advance();
         return this;
     }
 
@@ -88,7 +89,7 @@ final class Offline extends Phase {
     Behavior<PartitionMessage> onSweep(OwnMessage.Sweep due) {
         Assign assigned = replica.assignment.latest();
         replica.controller.reportFailure(ReplicaNews.OFFLINE);
-        lifecycle.repair.goOn();
+        lifecycle.repair.advance();
         boolean again = retry && due == OwnMessage.Sweep.SEGMENTS;
         return again && assigned != null ? Opening.open(lifecycle, assigned) : this;
     }

@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.core.ReplicaEvent;
@@ -11,6 +10,7 @@ import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;
+import akkord.protocol.partition.PartitionMessage;
 import java.io.IOException;
 import java.util.Objects;
 

@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akkord.actors.partition.append.JoiningProducers;
 import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.Preparation;
@@ -9,6 +8,7 @@ import akkord.protocol.controller.ControllerCommand.IsrChanged;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.FetchPosition;
+import akkord.protocol.partition.PartitionMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,7 @@ sealed interface OwnMessage extends PartitionMessage.Internal {
      * @param why null on success
      */
     record Joined(
-            JoiningProducers.Question question,
+            JoiningProducers.JoinRequest join,
             int transaction,
             @Nullable Refusal why) implements OwnMessage {}
 

@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.DispatcherSelector;
@@ -10,6 +9,7 @@ import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.partition.PartitionMessage;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 
@@ -50,7 +50,9 @@ public final class Partition {
 
         @Override
         public Behavior<PartitionMessage> aroundReceive(
-                TypedActorContext<PartitionMessage> ctx, PartitionMessage message, ReceiveTarget<PartitionMessage> target) {
+                TypedActorContext<PartitionMessage> ctx,
+                PartitionMessage message,
+                ReceiveTarget<PartitionMessage> target) {
             try {
                 PartitionMessage now = blocking.next(message);
                 return now == null ? Behaviors.same() : target.apply(ctx, now);

@@ -1,12 +1,12 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.partition.PartitionView;
 
 /** A replica's entry in the node's registry: its actor and its latest view. */

@@ -1,9 +1,8 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.append.JoiningProducers;
-import akkord.actors.partition.append.JoiningProducers.Question;
+import akkord.actors.partition.append.JoiningProducers.JoinRequest;
 import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.WrittenAppend;
@@ -21,6 +20,7 @@ import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import akkord.protocol.partition.PartitionCommand.TransactionEnded;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.partition.Reply;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionMarker;
@@ -64,13 +64,13 @@ final class PartitionTransactions {
 
     void join(PendingAppend append) {
         TransactionalProducer transactional = append.transactional();
-        if (transactional == null) throw new IllegalStateException("nobody can be asked without a transactional id");
+        if (transactional == null) throw new IllegalStateException("a transactional append has no transactional id");
         if (joining.isFull()) {
             refuse(List.of(append), tooManyWaiting());
             return;
         }
-        Question question = joining.add(append, transactional);
-        if (question != null) ask(question);
+        JoinRequest join = joining.add(append, transactional);
+        if (join != null) ask(join);
     }
 
     private Refusal tooManyWaiting() {
@@ -80,37 +80,37 @@ final class PartitionTransactions {
                         + " wait for the coordinators of their transactions; try again");
     }
 
-    private void ask(Question question) {
+    private void ask(JoinRequest join) {
         TopicIdPartition here = new TopicIdPartition(replica.assignment.topicId(), replica.partition.partition());
         TransactionRequest.AddPartitions request = new TransactionRequest.AddPartitions(
-                question.producerId(),
-                question.epoch(),
+                join.producerId(),
+                join.epoch(),
                 List.of(here),
-                !question.transactional().joins());
+                !join.transactional().joins());
         ActorRef<PartitionMessage> self = replica.actor.getSelf();
         replica.context
                 .transactions()
                 .get()
                 .<Joined>ask(
-                        question.transactional().transactionalId(),
+                        join.transactional().transactionalId(),
                         replyTo -> new TransactionCommand.AddPartitions(request, replyTo))
-                .whenComplete((joined, failure) -> self.tell(answer(question, joined, failure)));
+                .whenComplete((joined, failure) -> self.tell(answer(join, joined, failure)));
     }
 
-    private static OwnMessage answer(Question question, @Nullable Joined joined, @Nullable Throwable failure) {
-        if (joined != null) return new OwnMessage.Joined(question, joined.transaction(), joined.why());
+    private static OwnMessage answer(JoinRequest join, @Nullable Joined joined, @Nullable Throwable failure) {
+        if (joined != null) return new OwnMessage.Joined(join, joined.transaction(), joined.why());
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         Refusal why = cause instanceof RefusedException refused
                 ? refused.refusal()
                 : new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the coordinator could not be asked: " + cause);
-        return new OwnMessage.Joined(question, -1, why);
+        return new OwnMessage.Joined(join, -1, why);
     }
 
     /**
      * Returns the appends that waited for this response. If the response is an error, refuses them and returns none.
      */
     List<PendingAppend> joined(OwnMessage.Joined answer) {
-        List<PendingAppend> waited = joining.answered(answer.question());
+        List<PendingAppend> waited = joining.answered(answer.join());
         Refusal why = answer.why();
         if (why == null) {
             for (PendingAppend append : waited) append.joined(answer.transaction());
@@ -129,17 +129,17 @@ final class PartitionTransactions {
      */
     @Nullable
     EndTransaction lostEnd(OwnMessage.Joined answer) {
-        Question question = answer.question();
-        ProducerEntry known = log.producers().find(question.producerId());
-        if (known == null || !known.isInTransaction() || known.epoch() >= question.epoch()) return null;
+        JoinRequest join = answer.join();
+        ProducerEntry known = log.producers().find(join.producerId());
+        if (known == null || !known.isInTransaction() || known.epoch() >= join.epoch()) return null;
         TransactionMarker marker = new TransactionMarker(
-                question.producerId(), question.epoch(), TransactionNumber.previous(answer.transaction()), false);
+                join.producerId(), join.epoch(), TransactionNumber.previous(answer.transaction()), false);
         return new EndTransaction(marker, Long.MAX_VALUE, ended -> {
             if (ended.why() == null)
                 replica.announce(
                         "transaction-end-lost",
                         replica.partition + " has lost how a transaction of transactional id "
-                                + question.transactional().transactionalId() + " ended: its records from offset "
+                                + join.transactional().transactionalId() + " ended: its records from offset "
                                 + known.transactionFirstOffset() + " on are aborted here");
         });
     }

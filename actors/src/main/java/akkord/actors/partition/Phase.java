@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -31,6 +30,7 @@ import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
 import akkord.protocol.partition.PartitionCommand.ReportDamage;
 import akkord.protocol.partition.PartitionCommand.StopWithShard;
 import akkord.protocol.partition.PartitionCommand.TransactionEnded;
+import akkord.protocol.partition.PartitionMessage;
 import java.util.List;
 
 /**

@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaState;
@@ -8,6 +7,7 @@ import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.LeaderLease;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.partition.PartitionView;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,8 @@ final class PublishedView {
     private final PartitionHandle handle;
     private int lastLedEpoch = -1;
 
-    PublishedView(TopicPartition partition, PartitionRegistry registry, ActorRef<PartitionMessage> self, ReplicaCore core) {
+    PublishedView(
+            TopicPartition partition, PartitionRegistry registry, ActorRef<PartitionMessage> self, ReplicaCore core) {
         this.partition = partition;
         this.registry = registry;
         this.handle = new PartitionHandle(self, view(core, 0, TopicId.ZERO, null), registry);

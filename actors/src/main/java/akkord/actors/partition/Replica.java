@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.javadsl.ActorContext;
 import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaEffect;
@@ -23,6 +22,7 @@ import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metrics.TopicTraffic;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.time.SteadyTime;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
+import akkord.protocol.partition.PartitionMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

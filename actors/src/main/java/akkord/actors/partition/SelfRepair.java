@@ -37,7 +37,7 @@ final class SelfRepair {
     private @Nullable String damage;
 
     private long offset;
-    private boolean toldThatItWaits;
+    private boolean waitingAnnounced;
     private long pauseMillis = PAUSE_MILLIS_MIN;
     private long notBeforeMillis = Long.MIN_VALUE;
 
@@ -65,7 +65,7 @@ final class SelfRepair {
      * Whether the log is the still empty replacement of one that was set aside. A report of damage then refers to the
      * old log.
      */
-    boolean hasJustBegunAnew() {
+    boolean isEmptyReplacement() {
         boolean isEmpty = replica.state().logEndOffset() == replica.state().logStartOffset();
         return isEmpty && replica.context.logs().isSetAside(replica.partition, replica.assignment.topicId());
     }
@@ -80,19 +80,19 @@ final class SelfRepair {
     }
 
     private void begin(String what, long at) {
-        if (damage == null) toldThatItWaits = false;
+        if (damage == null) waitingAnnounced = false;
         damage = what;
         offset = at;
-        goOn();
+        advance();
     }
 
     /** Continues the repair. Call it periodically, and after each assignment that arrives while the log is closed. */
-    void goOn() {
+    void advance() {
         Assign assigned = replica.assignment.latest();
         if (damage == null || assigned == null || SteadyTime.millis() < notBeforeMillis) return;
         replica.step(new ReplicaEvent.DamageFound(assigned.image(), offset));
         if (!replica.core().damage().isFound()) damage = null;
-        else if (assigned.image().inSyncReplicas().equals(List.of(replica.context.nodeId()))) tellThatItWaits();
+        else if (assigned.image().inSyncReplicas().equals(List.of(replica.context.nodeId()))) announceWaiting();
     }
 
     /**
@@ -113,13 +113,13 @@ final class SelfRepair {
             Assign latest = isNews ? replica.assignment.answered(decided) : null;
             return latest == null ? known : latest;
         }
-        if (decided.leader() == replica.context.nodeId()) tellThatItWaits();
+        if (decided.leader() == replica.context.nodeId()) announceWaiting();
         return null;
     }
 
-    private void tellThatItWaits() {
-        if (toldThatItWaits) return;
-        toldThatItWaits = true;
+    private void announceWaiting() {
+        if (waitingAnnounced) return;
+        waitingAnnounced = true;
         tell(
                 "replica-repair-waits",
                 "is damaged, and nothing of it is removed, for no other replica has everything: it is copied anew as soon as one"
@@ -129,7 +129,7 @@ final class SelfRepair {
     /** Stops serving and closes the damaged log. Returns the description of the damage. */
     String closeDamagedLog() {
         String what = Objects.requireNonNull(damage);
-        noteWhatThereWas();
+        rememberLogEnd();
         replica.stopServing(StorageRefusals.copiedAnew(replica.partition));
         replica.log.abandon();
         long nowMillis = SteadyTime.millis();
@@ -157,7 +157,7 @@ final class SelfRepair {
     }
 
     /** Remembers the log end offset, unless the log is itself a damaged copy of one that is already set aside. */
-    private void noteWhatThereWas() {
+    private void rememberLogEnd() {
         if (replica.context.logs().isSetAside(replica.partition, replica.assignment.topicId())) return;
         formerEnd =
                 replica.log.opening() == 0 ? Long.MAX_VALUE : replica.state().logEndOffset();
@@ -220,7 +220,7 @@ final class SelfRepair {
         LOG.atWarn()
                 .addKeyValue("partition", replica.partition)
                 .setCause(trouble)
-                .log("what was set aside of a damaged log stays for now");
+                .log("could not delete or keep the files set aside from a damaged log");
     }
 
     private void tell(String kind, String what) {

@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.Behavior;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.LogTurn;
@@ -25,6 +24,7 @@ import akkord.protocol.partition.PartitionCommand.MoveLog;
 import akkord.protocol.partition.PartitionCommand.ReplicaRecords;
 import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
 import akkord.protocol.partition.PartitionCommand.ReportDamage;
+import akkord.protocol.partition.PartitionMessage;
 import java.io.IOException;
 
 /**
@@ -230,7 +230,7 @@ final class Serving extends Phase {
     Behavior<PartitionMessage> onSweep(OwnMessage.Sweep due) {
         try {
             upkeep.sweep(due);
-            lifecycle.repair.goOn();
+            lifecycle.repair.advance();
             return this;
         } catch (DamagedLogException damaged) {
             return Offline.damaged(lifecycle, damaged);
@@ -256,7 +256,7 @@ final class Serving extends Phase {
         Behavior<PartitionMessage> next = write();
         if (next != this) return next;
         try {
-            relocation.goOn();
+            relocation.continueMove();
             return this;
         } catch (IOException trouble) {
             return Offline.unusable(lifecycle, trouble);
@@ -276,7 +276,7 @@ final class Serving extends Phase {
 
     @Override
     Behavior<PartitionMessage> onReportDamage(ReportDamage damage) {
-        return lifecycle.repair.hasJustBegunAnew() ? this : Offline.damaged(lifecycle, damage.message());
+        return lifecycle.repair.isEmptyReplacement() ? this : Offline.damaged(lifecycle, damage.message());
     }
 
     /** The rest of the log is usable, so the replica keeps serving until another can take over. */

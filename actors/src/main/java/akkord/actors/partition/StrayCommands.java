@@ -1,6 +1,5 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.DeadLetter;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
@@ -25,6 +24,7 @@ import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import akkord.protocol.partition.PartitionCommand.ProducersResult;
 import akkord.protocol.partition.PartitionCommand.ReplicaRecords;
 import akkord.protocol.partition.PartitionCommand.TransactionEnded;
+import akkord.protocol.partition.PartitionMessage;
 import java.util.List;
 
 /**

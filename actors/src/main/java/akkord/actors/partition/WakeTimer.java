@@ -1,7 +1,7 @@
 package akkord.actors.partition;
 
-import akkord.protocol.partition.PartitionMessage;
 import akka.actor.typed.javadsl.ActorContext;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 

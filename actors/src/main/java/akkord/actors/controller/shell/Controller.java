@@ -73,7 +73,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
         this.core = new ControllerCore(new ControllerRules(
                 nodeId, context.settings(), ControllerLimits.from(config), TopicId::random, random::nextLong));
         core.table().forEach(row -> rows.put(row.kind(), row));
-        rebalanceByAndBy(self, context);
+        schedulePreferredElections(self, context);
     }
 
     /** Forms the cluster, with a random id, at the first command of its life. Stops when the journal refuses a write. */
@@ -94,7 +94,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
     }
 
     /** Periodically returns leadership to the preferred replicas, if that is enabled. */
-    private static void rebalanceByAndBy(Self self, ControllerContext context) {
+    private static void schedulePreferredElections(Self self, ControllerContext context) {
         if (!context.settings().flag("auto.leader.rebalance.enable")) return;
         Duration interval = Duration.ofSeconds(context.settings().number("leader.imbalance.check.interval.seconds"));
         self.repeat(new ElectLeaders(List.of(), false, self.actor().getSystem().ignoreRef()), interval);
@@ -118,37 +118,37 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
     @Override
     @SuppressWarnings("ReferenceEquality") // the same message, not an equal one
     public DecidedWrite<ControllerEvent> decide(ControllerState state, List<?> messages) {
-        Together together = new Together(state);
-        beginIfNeeded(state).forEach(together::add);
+        CommandBatch batch = new CommandBatch(state);
+        beginIfNeeded(state).forEach(batch::add);
         Map<Integer, Subscribe> latest = new HashMap<>();
         for (Object command : messages)
             if (command instanceof Subscribe subscribe) latest.put(subscribe.nodeId(), subscribe);
         for (Object command : messages) {
             // A node with several pending subscriptions gets the whole image only once.
             boolean isRepeated = command instanceof Subscribe subscribe && latest.get(subscribe.nodeId()) != subscribe;
-            if (!isRepeated) decide((ControllerCommand) command, together);
+            if (!isRepeated) decide((ControllerCommand) command, batch);
         }
-        return new DecidedWrite<>(together.parts(), together::tell, false);
+        return new DecidedWrite<>(batch.parts(), batch::tell, false);
     }
 
-    private void decide(ControllerCommand command, Together together) {
+    private void decide(ControllerCommand command, CommandBatch batch) {
         if (command instanceof Subscribe subscribe) {
-            ControllerState state = together.state;
-            together.toTell.add(() -> subscribe(subscribe, state));
+            ControllerState state = batch.state;
+            batch.notifications.add(() -> subscribe(subscribe, state));
             return;
         }
         Row<?, ?> row = rows.get(command.getClass());
-        if (row == null) throw new IllegalStateException("nobody decides " + command);
-        decide(row, command, together);
+        if (row == null) throw new IllegalStateException("no handler for " + command);
+        decide(row, command, batch);
     }
 
-    private static <C extends Question<R>, R> void decide(Row<C, R> row, ControllerCommand any, Together together) {
+    private static <C extends Question<R>, R> void decide(Row<C, R> row, ControllerCommand any, CommandBatch batch) {
         C command = row.kind().cast(any);
-        Decision<R> decision = row.handler().decide(together.state, command);
-        int parts = decision.event() == null ? 1 : together.add(decision.event());
+        Decision<R> decision = row.handler().decide(batch.state, command);
+        int parts = decision.event() == null ? 1 : batch.add(decision.event());
         ActorRef<R> replyTo = command.replyTo();
         R reply = shownLater(decision.reply(), parts - 1);
-        together.toTell.add(() -> replyTo.tell(reply));
+        batch.notifications.add(() -> replyTo.tell(reply));
     }
 
     /**
@@ -165,12 +165,12 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
     /**
      * The events of several commands that are persisted together, and the notifications to send afterwards, in order.
      */
-    private final class Together {
+    private final class CommandBatch {
         private final List<ControllerEvent> events = new ArrayList<>();
-        private final List<Runnable> toTell = new ArrayList<>();
+        private final List<Runnable> notifications = new ArrayList<>();
         private ControllerState state;
 
-        Together(ControllerState state) {
+        CommandBatch(ControllerState state) {
             this.state = state;
         }
 
@@ -191,11 +191,11 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
             ControllerState after = event.applyTo(before);
             state = after;
             events.add(event);
-            toTell.add(() -> publish(event, before, after));
+            notifications.add(() -> publish(event, before, after));
         }
 
         void tell() {
-            toTell.forEach(Runnable::run);
+            notifications.forEach(Runnable::run);
         }
     }
 

@@ -19,13 +19,13 @@ public final class JoiningProducers {
     private record Producer(long id, short epoch) {}
 
     /** One request to a coordinator, shared by all appends that wait for it. */
-    public static final class Question {
+    public static final class JoinRequest {
 
         private final Producer producer;
         private final TransactionalProducer transactional;
         private final List<PendingAppend> waiting = new ArrayList<>(1);
 
-        private Question(Producer producer, TransactionalProducer transactional) {
+        private JoinRequest(Producer producer, TransactionalProducer transactional) {
             this.producer = producer;
             this.transactional = transactional;
         }
@@ -44,7 +44,7 @@ public final class JoiningProducers {
     }
 
     private final int waitingMax;
-    private final Map<Producer, Question> asked = new LinkedHashMap<>();
+    private final Map<Producer, JoinRequest> asked = new LinkedHashMap<>();
     private int waiting;
 
     /** @param waitingMax the maximum number of waiting appends */
@@ -63,15 +63,15 @@ public final class JoiningProducers {
 
     /** Returns the request to send, or null if one is already pending for this producer. */
     @Nullable
-    public Question add(PendingAppend append, TransactionalProducer transactional) {
+    public JoinRequest add(PendingAppend append, TransactionalProducer transactional) {
         Producer producer = producer(append);
-        Question question = asked.get(producer);
-        boolean isNew = question == null;
-        if (question == null) question = new Question(producer, transactional);
-        if (isNew) asked.put(producer, question);
-        question.waiting.add(append);
+        JoinRequest join = asked.get(producer);
+        boolean isNew = join == null;
+        if (join == null) join = new JoinRequest(producer, transactional);
+        if (isNew) asked.put(producer, join);
+        join.waiting.add(append);
         waiting++;
-        return isNew ? question : null;
+        return isNew ? join : null;
     }
 
     private static Producer producer(PendingAppend append) {
@@ -79,10 +79,10 @@ public final class JoiningProducers {
     }
 
     /** Removes and returns the appends that waited for this request; none if it is no longer pending. */
-    public List<PendingAppend> answered(Question question) {
-        if (!asked.remove(question.producer, question)) return List.of();
-        waiting -= question.waiting.size();
-        return question.waiting;
+    public List<PendingAppend> answered(JoinRequest join) {
+        if (!asked.remove(join.producer, join)) return List.of();
+        waiting -= join.waiting.size();
+        return join.waiting;
     }
 
     /**
@@ -93,23 +93,23 @@ public final class JoiningProducers {
     public List<PendingAppend> ended(TransactionMarker marker) {
         if (asked.isEmpty()) return List.of();
         List<PendingAppend> late = new ArrayList<>();
-        for (Iterator<Question> all = asked.values().iterator(); all.hasNext(); ) {
-            Question question = all.next();
-            boolean isNext = question.transactional.joins() && question.epoch() == marker.epoch();
-            if (question.producerId() != marker.producerId() || question.epoch() > marker.epoch() || isNext) continue;
+        for (Iterator<JoinRequest> all = asked.values().iterator(); all.hasNext(); ) {
+            JoinRequest join = all.next();
+            boolean isNext = join.transactional.joins() && join.epoch() == marker.epoch();
+            if (join.producerId() != marker.producerId() || join.epoch() > marker.epoch() || isNext) continue;
             all.remove();
-            late.addAll(question.waiting);
+            late.addAll(join.waiting);
         }
         waiting -= late.size();
         return late;
     }
 
     public void refuseAll(Refusal why) {
-        List<Question> all = List.copyOf(asked.values());
+        List<JoinRequest> all = List.copyOf(asked.values());
         asked.clear();
         waiting = 0;
-        for (Question question : all)
-            for (PendingAppend append : question.waiting) {
+        for (JoinRequest join : all)
+            for (PendingAppend append : join.waiting) {
                 append.refuse(why);
                 append.release();
             }

@@ -181,7 +181,7 @@ public final class PendingAppend implements Reply<AppendResult> {
         try {
             append.batches().release().run();
         } catch (RuntimeException broken) {
-            LOG.error("the memory of an append could not be given back", broken);
+            LOG.error("could not release the memory of an append", broken);
         }
     }
 }

@@ -44,7 +44,7 @@ public final class PreparationQueue {
      * Ends the running preparation. Returns false if it was not for {@code append}, which has then been refused
      * already.
      */
-    public boolean isBack(PendingAppend append) {
+    public boolean finishPreparation(PendingAppend append) {
         if (underWay != append) return false;
         underWay = null;
         return true;

@@ -79,7 +79,7 @@ public final class BatchAdmission {
             // Only compaction may set it: it would take the producer's base timestamp for the tombstones' expiry.
             if (RecordBatch.hasDeleteHorizon(bytes, at)) RecordBatch.clearDeleteHorizon(bytes, at);
             if (stampsAppendTime()) RecordBatch.setLogAppendTime(bytes, at, nowMillis);
-            else if (rules.lacksLatest(bytes, at)) addLatest(bytes, at);
+            else if (rules.lacksMaxTimestamp(bytes, at)) addMaxTimestamp(bytes, at);
             offset += RecordBatch.lastOffsetDelta(bytes, at) + 1L;
             at += RecordBatch.sizeInBytes(bytes, at);
         }
@@ -87,10 +87,10 @@ public final class BatchAdmission {
     }
 
     /** Sets the max timestamp of an uncompressed batch. A compressed batch got it during preparation. */
-    private static void addLatest(ByteBuffer bytes, int at) {
+    private static void addMaxTimestamp(ByteBuffer bytes, int at) {
         int end = at + RecordBatch.sizeInBytes(bytes, at);
         if (RecordBatch.compressionCodec(bytes, at) == 0)
-            RecordRules.addLatest(bytes, at, bytes, at + RecordBatch.HEADER_BYTES, end);
+            RecordRules.addMaxTimestamp(bytes, at, bytes, at + RecordBatch.HEADER_BYTES, end);
     }
 
     /** The time {@link #assign} writes at {@code nowMillis}, or -1 where records keep their own. */

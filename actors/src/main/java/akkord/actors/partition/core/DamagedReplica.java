@@ -58,7 +58,7 @@ public final class DamagedReplica {
      * Forgets damage in records that were deleted or truncated. The rest of the log may be the only copy of some
      * records.
      */
-    private void forgetWhatIsGone(ReplicaState state) {
+    private void forgetRemovedDamage(ReplicaState state) {
         boolean isGone = offset < state.logStartOffset() || offset >= state.logEndOffset();
         if (offset != EVERYWHERE && state.role() != Role.OFFLINE && isGone) known = null;
     }
@@ -73,15 +73,15 @@ public final class DamagedReplica {
         return dispensable;
     }
 
-    /** @param heirs whether this replica leads and an eligible leader replica is fetching from it */
-    void report(ReplicaState state, boolean heirs, long nowMillis, List<ReplicaEffect> effects) {
+    /** @param hasSuccessor whether this replica leads and an eligible leader replica is fetching from it */
+    void report(ReplicaState state, boolean hasSuccessor, long nowMillis, List<ReplicaEffect> effects) {
         if (known == null || awaitsAnswer || dispensable) return;
-        forgetWhatIsGone(state);
+        forgetRemovedDamage(state);
         if (known == null) return;
         PartitionImage image = latest(known, state.image());
         if (nowMillis < notBeforeMillis && image.partitionEpoch() <= askedAboutEpoch) return;
         if (image.replicas().size() < 2) return;
-        if (state.role() != Role.OFFLINE && !canBeSpared(image, state, heirs)) return;
+        if (state.role() != Role.OFFLINE && !canBeSpared(image, state, hasSuccessor)) return;
         awaitsAnswer = true;
         askedInEpoch = image.leaderEpoch();
         askedAboutEpoch = image.partitionEpoch();
@@ -94,10 +94,10 @@ public final class DamagedReplica {
      * in-sync replica can lead. The last in-sync replica leaves only if an eligible replica is fetching: the controller
      * cannot tell whether that replica can open its log.
      */
-    private boolean canBeSpared(PartitionImage image, ReplicaState state, boolean heirs) {
+    private boolean canBeSpared(PartitionImage image, ReplicaState state, boolean hasSuccessor) {
         List<Integer> inSync = image.inSyncReplicas();
         if (!inSync.contains(nodeId)) return true;
-        if (inSync.size() < 2) return heirs;
+        if (inSync.size() < 2) return hasSuccessor;
         return state.leads() || inSync.size() == image.replicas().size() || inSync.size() > state.leastInSync();
     }
 
@@ -106,7 +106,7 @@ public final class DamagedReplica {
         if (!awaitsAnswer) return;
         awaitsAnswer = false;
         notBeforeMillis = nowMillis + pauseMillis;
-        forgetWhatIsGone(state);
+        forgetRemovedDamage(state);
         if (decided == null || known == null) return;
         known = latest(known, decided);
         dispensable = rules.mayBeCopiedAnew(decided, nodeId, askedInEpoch);

@@ -76,7 +76,7 @@ final class LeaderState {
 
     void refused(ReplicaEvent.IsrRefused refused, ReplicaState state, long nowMillis) {
         if (refused.partitionEpoch() != state.partitionEpoch()) return;
-        if (refused.why() == ErrorCode.INELIGIBLE_REPLICA) forgetWhoWouldJoin(state, nowMillis);
+        if (refused.why() == ErrorCode.INELIGIBLE_REPLICA) resetJoiningFollowers(state, nowMillis);
         proposals.refused(refused.why(), nowMillis);
     }
 
@@ -84,7 +84,7 @@ final class LeaderState {
      * One of the joining replicas is ineligible, and would get the next proposal refused too. Resets the progress of
      * all of them; the live ones restore it with their next fetch.
      */
-    private void forgetWhoWouldJoin(ReplicaState state, long nowMillis) {
+    private void resetJoiningFollowers(ReplicaState state, long nowMillis) {
         for (int node : proposals.perhapsRecorded())
             if (!state.inSyncReplicas().contains(node))
                 followers.computeIfPresent(node, (same, gone) -> FollowerProgress.unknown(gone.nodeEpoch(), nowMillis));
@@ -119,7 +119,7 @@ final class LeaderState {
         long low = state.logStartOffset();
         for (Map.Entry<Integer, FollowerProgress> entry : followers.entrySet()) {
             FollowerProgress follower = entry.getValue();
-            if (isThere(follower, nowMillis) || state.inSyncReplicas().contains(entry.getKey()))
+            if (isActive(follower, nowMillis) || state.inSyncReplicas().contains(entry.getKey()))
                 low = Math.min(low, follower.logStart());
         }
         return low;
@@ -128,13 +128,13 @@ final class LeaderState {
     /**
      * Whether one of {@code nodes} has fetched recently in this epoch and can write, which shows that its log is open.
      */
-    boolean hearsOneOf(List<Integer> nodes, long nowMillis) {
+    boolean isAnyFetching(List<Integer> nodes, long nowMillis) {
         return nodes.stream()
                 .map(followers::get)
-                .anyMatch(follower -> follower != null && isThere(follower, nowMillis));
+                .anyMatch(follower -> follower != null && isActive(follower, nowMillis));
     }
 
-    private boolean isThere(FollowerProgress follower, long nowMillis) {
+    private boolean isActive(FollowerProgress follower, long nowMillis) {
         return follower.isKnown() && follower.canWrite() && nowMillis - follower.fetchedMillis() < times.lagMillisMax();
     }
 

@@ -65,7 +65,7 @@ public final class Preparation {
                 RecordRules.Verdict flaw = rules.check(batches, at, plain, 0, plain.limit(), nowMillis);
                 if (flaw != null) return refused(flaw.code(), flaw.sentence(), flaw.records());
                 ByteBuffer batch = rewritten(batches, at, plain);
-                if (rules.lacksLatest(batch, 0)) RecordRules.addLatest(batch, 0, plain, 0, plain.limit());
+                if (rules.lacksMaxTimestamp(batch, 0)) RecordRules.addMaxTimestamp(batch, 0, plain, 0, plain.limit());
                 prepared.add(batch);
             }
         } catch (BatchTooLargeException tooLarge) {

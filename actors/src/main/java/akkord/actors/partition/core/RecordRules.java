@@ -31,7 +31,7 @@ record RecordRules(TopicSettings settings) {
         if (RecordBatch.compressionCodec(batches, at) != 0 && settings.maxDecompressedRecordBytes() < Integer.MAX_VALUE)
             return true;
         if (stampsAppendTime()) return false;
-        if (lacksLatest(batches, at)) return true;
+        if (lacksMaxTimestamp(batches, at)) return true;
         return settings.timestampBeforeMaxMillis() != Long.MAX_VALUE
                 || isOutOfRange(RecordBatch.baseTimestamp(batches, at), nowMillis)
                 || isOutOfRange(RecordBatch.maxTimestamp(batches, at), nowMillis);
@@ -41,7 +41,7 @@ record RecordRules(TopicSettings settings) {
      * Whether the header of the batch at {@code at} lacks the max timestamp. Some producers omit it (Sarama before
      * 1.45.1), but searches by time and retention depend on it.
      */
-    boolean lacksLatest(ByteBuffer batches, int at) {
+    boolean lacksMaxTimestamp(ByteBuffer batches, int at) {
         return !stampsAppendTime() && RecordBatch.maxTimestamp(batches, at) < 0;
     }
 
@@ -50,7 +50,7 @@ record RecordRules(TopicSettings settings) {
      *
      * @param records the batch's validated, uncompressed records, between {@code from} and {@code end}
      */
-    static void addLatest(ByteBuffer batches, int at, ByteBuffer records, int from, int end) {
+    static void addMaxTimestamp(ByteBuffer batches, int at, ByteBuffer records, int from, int end) {
         long base = RecordBatch.baseTimestamp(batches, at);
         long latest = RecordBatch.NO_TIMESTAMP;
         RecordWalk walk = new RecordWalk(records, from, end);

@@ -191,10 +191,10 @@ public final class ReplicaCore {
         else onRare(event, effects);
         answerDeletions(effects);
         flushIfNeeded(effects);
-        boolean heirs = damaged.isFound()
+        boolean hasSuccessor = damaged.isFound()
                 && leader != null
-                && leader.hearsOneOf(state.image().eligibleLeaderReplicas(), nowMillis);
-        damaged.report(state, heirs, nowMillis, effects);
+                && leader.isAnyFetching(state.image().eligibleLeaderReplicas(), nowMillis);
+        damaged.report(state, hasSuccessor, nowMillis, effects);
         follower.follow(state, reopened.takesPart() && damaged.mayFollow(), compaction.own(), nowMillis, effects);
         reopened.report(state, nowMillis, effects);
         return effects;

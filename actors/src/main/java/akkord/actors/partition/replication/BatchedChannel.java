@@ -32,11 +32,11 @@ public final class BatchedChannel implements ControllerChannel {
     private final ControllerAccess controller;
     private final int changesPerRequestMax;
     private final Predicate<InSyncMember> mayJoin;
-    private final Line<IsrChange> proposals;
-    private final Line<ReplicaReport> reports;
+    private final RequestQueue<IsrChange> proposals;
+    private final RequestQueue<ReplicaReport> reports;
 
     /** Sent separately: an older controller does not answer them, and other reports must not wait for that. */
-    private final Line<ReplicaReport> damages;
+    private final RequestQueue<ReplicaReport> damages;
 
     /**
      * @param nodeEpoch the epoch that the controller gave this process
@@ -52,12 +52,12 @@ public final class BatchedChannel implements ControllerChannel {
         this.controller = controller;
         this.changesPerRequestMax = changesPerRequestMax;
         this.mayJoin = mayJoin;
-        this.proposals =
-                new Line<>((changes, replyTo) -> new AlterPartitions(nodeId, nodeEpoch.getAsLong(), changes, replyTo));
+        this.proposals = new RequestQueue<>(
+                (changes, replyTo) -> new AlterPartitions(nodeId, nodeEpoch.getAsLong(), changes, replyTo));
         BiFunction<List<ReplicaReport>, ActorRef<AlterPartitionsResult>, ControllerCommand> report =
                 (reports, replyTo) -> new ReportReplicas(nodeId, nodeEpoch.getAsLong(), reports, replyTo);
-        this.reports = new Line<>(report);
-        this.damages = new Line<>(report);
+        this.reports = new RequestQueue<>(report);
+        this.damages = new RequestQueue<>(report);
     }
 
     /** Leaves out joining replicas that the controller would refuse, so that they do not delay the others. */
@@ -89,30 +89,30 @@ public final class BatchedChannel implements ControllerChannel {
         return CompletableFuture.completedFuture(new IsrChanged(change.topic(), change.partition(), null, why));
     }
 
-    private record Question<T>(T what, CompletableFuture<IsrChanged> answer) {}
+    private record Pending<T>(T what, CompletableFuture<IsrChanged> answer) {}
 
-    private final class Line<T> {
+    private final class RequestQueue<T> {
         private final BiFunction<List<T>, ActorRef<AlterPartitionsResult>, ControllerCommand> command;
-        private final List<Question<T>> waiting = new ArrayList<>();
+        private final List<Pending<T>> waiting = new ArrayList<>();
         private boolean asking;
 
-        Line(BiFunction<List<T>, ActorRef<AlterPartitionsResult>, ControllerCommand> command) {
+        RequestQueue(BiFunction<List<T>, ActorRef<AlterPartitionsResult>, ControllerCommand> command) {
             this.command = command;
         }
 
         CompletionStage<IsrChanged> ask(T what) {
             CompletableFuture<IsrChanged> answer = new CompletableFuture<>();
             synchronized (this) {
-                waiting.add(new Question<>(what, answer));
+                waiting.add(new Pending<>(what, answer));
             }
             askNext();
             return answer;
         }
 
         private void askNext() {
-            List<Question<T>> together = take();
+            List<Pending<T>> together = take();
             if (together.isEmpty()) return;
-            List<T> all = together.stream().map(Question::what).toList();
+            List<T> all = together.stream().map(Pending::what).toList();
             controller
                     .<AlterPartitionsResult>ask(replyTo -> command.apply(all, replyTo))
                     .whenComplete((result, failure) -> {
@@ -122,11 +122,11 @@ public final class BatchedChannel implements ControllerChannel {
                     });
         }
 
-        private synchronized List<Question<T>> take() {
+        private synchronized List<Pending<T>> take() {
             if (asking || waiting.isEmpty()) return List.of();
             asking = true;
-            List<Question<T>> next = waiting.subList(0, Math.min(waiting.size(), changesPerRequestMax));
-            List<Question<T>> taken = List.copyOf(next);
+            List<Pending<T>> next = waiting.subList(0, Math.min(waiting.size(), changesPerRequestMax));
+            List<Pending<T>> taken = List.copyOf(next);
             next.clear();
             return taken;
         }
@@ -137,7 +137,7 @@ public final class BatchedChannel implements ControllerChannel {
     }
 
     private static <T> void answer(
-            List<Question<T>> asked, @Nullable AlterPartitionsResult result, @Nullable Throwable failure) {
+            List<Pending<T>> asked, @Nullable AlterPartitionsResult result, @Nullable Throwable failure) {
         List<IsrChanged> outcomes = result == null ? List.of() : result.results();
         for (int i = 0; i < asked.size(); i++) {
             CompletableFuture<IsrChanged> answer = asked.get(i).answer();
