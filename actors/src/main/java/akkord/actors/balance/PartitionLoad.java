@@ -1,7 +1,7 @@
 package akkord.actors.balance;
 
 /**
- * What a partition costs.
+ * The load of one partition.
  *
  * @param bytes on the disk of each replica
  * @param written bytes a second into each replica

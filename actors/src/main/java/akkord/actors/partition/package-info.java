@@ -1,6 +1,6 @@
 /**
  * One replica of one partition as an actor: the shell around {@code core}. It owns the replica's segment log
- * (nobody else writes to it), collects the appends that wait in its mailbox into one gathered write, answers
+ * (only this actor writes to it), collects the appends that wait in its mailbox into one gathered write, answers
  * producers as durably as they asked for, wakes the fetches that wait, and publishes after every change an
  * immutable view that anyone may read without a message.
  *
@@ -27,8 +27,8 @@
  *
  * {@code StrayCommands} answers the messages that are left in the mailbox of a stopped actor.
  *
- * <p>What knows neither {@code Replica} nor the actor's own messages lies in packages below this one: {@code storage}, {@code append},
- * {@code fetch} and {@code replication}. Whatever steps the core is here, so that no other package can.
+ * <p>Classes that know neither {@code Replica} nor the actor's own messages are in packages below this one: {@code storage}, {@code append},
+ * {@code fetch} and {@code replication}. All code that steps the core is here, so that no other package can.
  *
  * <p>Everything runs on {@link akkord.actors.partition.Partition#DISPATCHER}, because files block. It knows the log and the
  * protocol; it does not know doors, the controller, or where it was started.

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a replica knows of its own compaction and that of all replicas. The leader combines the reports of its followers, in sync or
+ * The compaction progress of this replica and of all replicas. The leader combines the reports of its followers, in sync or
  * not; followers take the result from its responses. Nothing here is stored: each log stores its own progress, and reports it again
  * in every leader epoch.
  *
