@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Tells the cluster's log what the balancer does and what hinders it, each thing once. */
+/** Writes the balancer's actions and obstacles to the cluster log, each once. */
 final class BalanceEvents {
     private final Balancer.ClusterLog clusterLog;
     private boolean paused;
@@ -27,7 +27,7 @@ final class BalanceEvents {
             paused = !paused;
             clusterLog.tell(
                     paused ? "balance-paused" : "balance-resumed",
-                    paused ? "the balancer is paused" : "the balancer goes on",
+                    paused ? "the balancer is paused" : "the balancer has resumed",
                     Map.of());
         }
         long seconds = survey.settings().replaceAfterMillis() / 1000;

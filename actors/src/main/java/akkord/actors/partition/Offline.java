@@ -7,15 +7,16 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;
+import akkord.protocol.partition.PartitionMessage;
 import java.io.IOException;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log cannot be used: everything is refused with the reason, which also stands in the view. A damaged log
- * stays here until it can be copied anew, or a person has acted; any other trouble is tried again at each sweep. Next:
- * {@link Serving} or {@link Closing}.
+ * The log cannot be used: every request is refused with the reason, which the view shows too. A damaged log stays
+ * offline until it can be copied from the leader or an operator acts. Other failures, except a failed flush, are
+ * retried at each sweep. Next: {@link Serving} or {@link Closing}.
  */
 final class Offline extends Phase {
 
@@ -29,8 +30,12 @@ final class Offline extends Phase {
         replica.controller.reportFailure(ReplicaNews.OFFLINE);
     }
 
-    /** Everyone who waits is told {@code why}; the log is closed. @param retry open it again by and by */
-    static Behavior<Object> enter(ReplicaLifecycle lifecycle, Refusal why, boolean retry) {
+    /**
+     * Refuses all waiting requests with {@code why} and closes the log.
+     *
+     * @param retry whether to try reopening the log periodically
+     */
+    static Behavior<PartitionMessage> enter(ReplicaLifecycle lifecycle, Refusal why, boolean retry) {
         Replica replica = lifecycle.replica;
         boolean news = !lifecycle.isOffline();
         replica.stopServing(why);
@@ -41,26 +46,27 @@ final class Offline extends Phase {
         return lifecycle.become(PartitionPhase.OFFLINE, why.message(), new Offline(lifecycle, retry));
     }
 
-    static Behavior<Object> damaged(ReplicaLifecycle lifecycle, DamagedLogException damaged) {
+    static Behavior<PartitionMessage> damaged(ReplicaLifecycle lifecycle, DamagedLogException damaged) {
         return damaged(lifecycle, String.valueOf(damaged.getMessage()));
     }
 
-    /** @param what is wrong, and where */
-    static Behavior<Object> damaged(ReplicaLifecycle lifecycle, String what) {
-        Behavior<Object> offline = enter(lifecycle, StorageRefusals.damaged(lifecycle.replica.partition, what), false);
+    /** @param what describes the damage and its location */
+    static Behavior<PartitionMessage> damaged(ReplicaLifecycle lifecycle, String what) {
+        Behavior<PartitionMessage> offline =
+                enter(lifecycle, StorageRefusals.damaged(lifecycle.replica.partition, what), false);
         lifecycle.repair.found(what);
         return offline;
     }
 
-    /** The files would not do what was to be done with them. */
-    static Behavior<Object> unusable(ReplicaLifecycle lifecycle, IOException trouble) {
+    /** A file operation has failed. */
+    static Behavior<PartitionMessage> unusable(ReplicaLifecycle lifecycle, IOException trouble) {
         Replica replica = lifecycle.replica;
         return trouble instanceof DamagedLogException damaged
                 ? damaged(lifecycle, damaged)
                 : enter(lifecycle, StorageRefusals.cannotOpen(replica.partition, trouble), true);
     }
 
-    static Behavior<Object> failed(ReplicaLifecycle lifecycle, RuntimeException unexpected) {
+    static Behavior<PartitionMessage> failed(ReplicaLifecycle lifecycle, RuntimeException unexpected) {
         Replica replica = lifecycle.replica;
         LOG.atError()
                 .addKeyValue("partition", replica.partition)
@@ -69,33 +75,33 @@ final class Offline extends Phase {
         return enter(lifecycle, StorageRefusals.failed(replica.partition, unexpected), true);
     }
 
-    /** Remembered for when the log can be opened; a role is of no use without it. */
+    /** Stores the assignment until the log can be opened. */
     @Override
-    Behavior<Object> onAssign(Assign assign) {
+    Behavior<PartitionMessage> onAssign(Assign assign) {
         boolean caughtUp = replica.assignment.isCaughtUpBy(assign);
         if (caughtUp || replica.assignment.isNews(assign)) replica.assignment.take(assign);
         replica.controller.reportFailure(ReplicaNews.OFFLINE);
-        lifecycle.repair.goOn();
+        lifecycle.repair.advance();
         return this;
     }
 
     @Override
-    Behavior<Object> onSweep(OwnMessage.Sweep due) {
+    Behavior<PartitionMessage> onSweep(OwnMessage.Sweep due) {
         Assign assigned = replica.assignment.latest();
         replica.controller.reportFailure(ReplicaNews.OFFLINE);
-        lifecycle.repair.goOn();
+        lifecycle.repair.advance();
         boolean again = retry && due == OwnMessage.Sweep.SEGMENTS;
         return again && assigned != null ? Opening.open(lifecycle, assigned) : this;
     }
 
     @Override
-    Behavior<Object> onDamageAnswered(OwnMessage.DamageAnswered answered) {
+    Behavior<PartitionMessage> onDamageAnswered(OwnMessage.DamageAnswered answered) {
         Assign decided = lifecycle.repair.answered(answered.decided());
         return decided == null ? this : Opening.copyAnew(lifecycle, decided);
     }
 
     @Override
-    Behavior<Object> onClose(Close close) {
+    Behavior<PartitionMessage> onClose(Close close) {
         return Closing.begin(lifecycle, close);
     }
 

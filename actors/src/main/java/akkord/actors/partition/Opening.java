@@ -10,22 +10,23 @@ import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;
+import akkord.protocol.partition.PartitionMessage;
 import java.io.IOException;
 import java.util.Objects;
 
-/** First phase: waits to be told what it is a replica of, then opens the log. Next: {@link Serving} or {@link Offline}. */
+/** First phase: waits for the first assignment, then opens the log. Next: {@link Serving} or {@link Offline}. */
 final class Opening extends Phase {
 
     private Opening(ReplicaLifecycle lifecycle) {
         super(lifecycle);
     }
 
-    static Behavior<Object> first(ReplicaLifecycle lifecycle) {
+    static Behavior<PartitionMessage> first(ReplicaLifecycle lifecycle) {
         return new Opening(lifecycle);
     }
 
     /** Opens the log for {@code assign}; blocks as long as recovery takes. */
-    static Behavior<Object> open(ReplicaLifecycle lifecycle, Assign assign) {
+    static Behavior<PartitionMessage> open(ReplicaLifecycle lifecycle, Assign assign) {
         Replica replica = lifecycle.replica;
         replica.assignment.take(assign);
         BrokerSettings defaults = replica.context.brokerSettings().now();
@@ -40,7 +41,8 @@ final class Opening extends Phase {
             replica.view.register();
             lifecycle.repair.decided(assign.image());
             if (lifecycle.isOffline()) replica.announce("partition-online", replica.partition + " is open again");
-            // they may have changed before anyone could find this replica to tell it
+            // The defaults may have changed before the replica was in the registry, where it would have been
+            // notified.
             if (replica.context.brokerSettings().now() != defaults)
                 replica.actor.getSelf().tell(OwnMessage.SettingsChanged.SETTINGS_CHANGED);
             return lifecycle.become(PartitionPhase.SERVING, "the log is open", new Serving(lifecycle, log, settings));
@@ -50,14 +52,14 @@ final class Opening extends Phase {
     }
 
     /** Sets a damaged log aside, and opens an empty one that is filled from the leader. */
-    static Behavior<Object> copyAnew(ReplicaLifecycle lifecycle, Assign decided) {
+    static Behavior<PartitionMessage> copyAnew(ReplicaLifecycle lifecycle, Assign decided) {
         String damage = lifecycle.repair.closeDamagedLog();
         lifecycle.forgetState();
         try {
             lifecycle.repair.setAside(decided, damage);
         } catch (IOException trouble) {
             lifecycle.replica.assignment.take(decided);
-            Behavior<Object> offline = Offline.unusable(lifecycle, trouble);
+            Behavior<PartitionMessage> offline = Offline.unusable(lifecycle, trouble);
             lifecycle.repair.stillDamaged(damage);
             return offline;
         }
@@ -65,17 +67,17 @@ final class Opening extends Phase {
     }
 
     @Override
-    Behavior<Object> onAssign(Assign assign) {
+    Behavior<PartitionMessage> onAssign(Assign assign) {
         return open(lifecycle, assign);
     }
 
     @Override
-    Behavior<Object> onClose(Close close) {
+    Behavior<PartitionMessage> onClose(Close close) {
         return Closing.begin(lifecycle, close);
     }
 
     @Override
-    Behavior<Object> onStopWithShard() {
+    Behavior<PartitionMessage> onStopWithShard() {
         return Behaviors.stopped();
     }
 

@@ -6,12 +6,13 @@ import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.partition.PartitionView;
 
-/** What the node's registry keeps of one replica: its actor, and the view it published last. */
+/** A replica's entry in the node's registry: its actor and its latest view. */
 final class PartitionHandle implements LocalPartition {
 
-    private final ActorRef<Object> self;
+    private final ActorRef<PartitionMessage> self;
     private final ActorRef<PartitionCommand> actor;
     private final PartitionRegistry registry;
     private volatile PartitionView view;
@@ -19,7 +20,7 @@ final class PartitionHandle implements LocalPartition {
     private volatile CompactionProgress ownCompaction = CompactionProgress.NONE;
     private volatile CompactionProgress compaction = CompactionProgress.NONE;
 
-    PartitionHandle(ActorRef<Object> self, PartitionView view, PartitionRegistry registry) {
+    PartitionHandle(ActorRef<PartitionMessage> self, PartitionView view, PartitionRegistry registry) {
         this.registry = registry;
         this.self = self;
         this.actor = self.narrow();
@@ -46,7 +47,7 @@ final class PartitionHandle implements LocalPartition {
         return registry.lease();
     }
 
-    /** @param watermarkToKeep how much of the view's high watermark may be written down for the next start */
+    /** @param watermarkToKeep the part of the view's high watermark that may be checkpointed */
     void publish(PartitionView newView, long watermarkToKeep) {
         highWatermarkToKeep = watermarkToKeep;
         view = newView;

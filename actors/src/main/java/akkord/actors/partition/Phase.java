@@ -30,14 +30,14 @@ import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
 import akkord.protocol.partition.PartitionCommand.ReportDamage;
 import akkord.protocol.partition.PartitionCommand.StopWithShard;
 import akkord.protocol.partition.PartitionCommand.TransactionEnded;
+import akkord.protocol.partition.PartitionMessage;
 import java.util.List;
 
 /**
- * The table of handlers every phase of a replica has. What a phase does not override is the answer of a replica
- * that does not serve: refuse with {@link #refusal()}, complete, ignore. Whatever the phase, whoever asks is
- * answered.
+ * The message handlers of all phases of a replica. The defaults are those of a replica that is not serving: they refuse
+ * with {@link #refusal()}, complete a fetch, or ignore the message. Every request is answered in every phase.
  */
-abstract class Phase extends AbstractBehavior<Object> {
+abstract class Phase extends AbstractBehavior<PartitionMessage> {
 
     final ReplicaLifecycle lifecycle;
     final Replica replica;
@@ -49,7 +49,7 @@ abstract class Phase extends AbstractBehavior<Object> {
     }
 
     @Override
-    public final Receive<Object> createReceive() {
+    public final Receive<PartitionMessage> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Append.class, this::onAppend)
                 .onMessage(OwnMessage.WriteNow.class, now -> onWriteNow())
@@ -89,26 +89,26 @@ abstract class Phase extends AbstractBehavior<Object> {
                 .build();
     }
 
-    /** Why a phase that does not serve refuses. */
+    /** The error with which this phase refuses requests. */
     abstract Refusal refusal();
 
-    abstract Behavior<Object> onAssign(Assign assign);
+    abstract Behavior<PartitionMessage> onAssign(Assign assign);
 
-    abstract Behavior<Object> onClose(Close close);
+    abstract Behavior<PartitionMessage> onClose(Close close);
 
-    /** Whoever has found it is refused for a while, as ever; what nobody finds need not linger. */
-    Behavior<Object> onStopWithShard() {
+    /** Closes and lingers as usual. Phases in which the replica is not registered override this to stop at once. */
+    Behavior<PartitionMessage> onStopWithShard() {
         return onClose(new Close(false, closed -> {}));
     }
 
-    Behavior<Object> onAppend(Append append) {
+    Behavior<PartitionMessage> onAppend(Append append) {
         PendingAppend pending = new PendingAppend(append).countedIn(replica.traffic());
         pending.refuse(refusal());
         pending.release();
         return this;
     }
 
-    Behavior<Object> onAwaitRecords(AwaitRecords await) {
+    Behavior<PartitionMessage> onAwaitRecords(AwaitRecords await) {
         replica.readers.await(await, replica.state());
         return this;
     }
@@ -127,132 +127,132 @@ abstract class Phase extends AbstractBehavior<Object> {
         return new ReplicaEvent.OutOfRange(range.position(), range.leaderLogStartOffset());
     }
 
-    /** Of no use to a replica that does not serve. */
-    Behavior<Object> onReplicaRecords(ReplicaRecords records) {
+    /** Releases the records unused. */
+    Behavior<PartitionMessage> onReplicaRecords(ReplicaRecords records) {
         records.batches().release().run();
         return this;
     }
 
-    Behavior<Object> onDiverged(Diverged diverged) {
+    Behavior<PartitionMessage> onDiverged(Diverged diverged) {
         return this;
     }
 
-    Behavior<Object> onFollowFailed(FollowFailed failed) {
+    Behavior<PartitionMessage> onFollowFailed(FollowFailed failed) {
         return this;
     }
 
-    Behavior<Object> onFollowAgain(OwnMessage.FollowAgain again) {
+    Behavior<PartitionMessage> onFollowAgain(OwnMessage.FollowAgain again) {
         return this;
     }
 
-    Behavior<Object> onIsrAnswered(OwnMessage.IsrAnswered answered) {
+    Behavior<PartitionMessage> onIsrAnswered(OwnMessage.IsrAnswered answered) {
         return this;
     }
 
-    /** A replica that is closed again by now will tell again. */
-    Behavior<Object> onReturnAnswered(OwnMessage.ReturnAnswered answered) {
+    /** Ignored: a replica reports again when its log is next opened. */
+    Behavior<PartitionMessage> onReturnAnswered(OwnMessage.ReturnAnswered answered) {
         return this;
     }
 
-    /** Something between leader and follower that only the core has to know. */
-    Behavior<Object> onReplicaEvent(ReplicaEvent event) {
+    /** A replication event that concerns only the core. */
+    Behavior<PartitionMessage> onReplicaEvent(ReplicaEvent event) {
         return this;
     }
 
-    private Behavior<Object> onLookForSpace() {
+    private Behavior<PartitionMessage> onLookForSpace() {
         lifecycle.space.look();
         return this;
     }
 
-    private Behavior<Object> onAwaitCommitted(AwaitCommitted await) {
+    private Behavior<PartitionMessage> onAwaitCommitted(AwaitCommitted await) {
         replica.readers.awaitCommitted(await, replica.state());
         return this;
     }
 
-    private Behavior<Object> onAwaitLogEnd(AwaitLogEnd await) {
+    private Behavior<PartitionMessage> onAwaitLogEnd(AwaitLogEnd await) {
         replica.readers.awaitLogEnd(await, replica.state());
         return this;
     }
 
-    Behavior<Object> onDeleteRecords(DeleteRecords delete) {
+    Behavior<PartitionMessage> onDeleteRecords(DeleteRecords delete) {
         long start = replica.state().logStartOffset();
         Replies.send(delete.replyTo(), new DeleteRecordsResult(start, refusal()));
         return this;
     }
 
-    Behavior<Object> onEndTransaction(EndTransaction end) {
+    Behavior<PartitionMessage> onEndTransaction(EndTransaction end) {
         Replies.send(end.replyTo(), new TransactionEnded(refusal()));
         return this;
     }
 
-    Behavior<Object> onDescribeProducers(DescribeProducers describe) {
+    Behavior<PartitionMessage> onDescribeProducers(DescribeProducers describe) {
         Replies.send(describe.replyTo(), new ProducersResult(List.of(), refusal()));
         return this;
     }
 
-    Behavior<Object> onWriteNow() {
+    Behavior<PartitionMessage> onWriteNow() {
         return this;
     }
 
-    /** Its producer was told when the replica stopped serving. */
-    Behavior<Object> onPrepared(OwnMessage.Prepared prepared) {
+    /** Ignored: the append was refused when the replica stopped serving. */
+    Behavior<PartitionMessage> onPrepared(OwnMessage.Prepared prepared) {
         return this;
     }
 
-    /** Who waited for it has been told, too. */
-    Behavior<Object> onJoined(OwnMessage.Joined joined) {
+    /** Ignored: the waiting appends were refused when the replica stopped serving. */
+    Behavior<PartitionMessage> onJoined(OwnMessage.Joined joined) {
         return this;
     }
 
-    Behavior<Object> onFlushDone(OwnMessage.FlushDone done) {
+    Behavior<PartitionMessage> onFlushDone(OwnMessage.FlushDone done) {
         return this;
     }
 
-    Behavior<Object> onWake() {
+    Behavior<PartitionMessage> onWake() {
         return this;
     }
 
-    Behavior<Object> onSweep(OwnMessage.Sweep due) {
+    Behavior<PartitionMessage> onSweep(OwnMessage.Sweep due) {
         return this;
     }
 
-    Behavior<Object> onBackground(LogTurn<?> turn) {
+    Behavior<PartitionMessage> onBackground(LogTurn<?> turn) {
         turn.refuse();
         return this;
     }
 
-    /** What is not open reads them when it opens. */
-    Behavior<Object> onSettingsChanged() {
+    /** Ignored: the settings are read when the log is opened. */
+    Behavior<PartitionMessage> onSettingsChanged() {
         return this;
     }
 
-    /** Whoever has asked sees that the log stays where it is. */
-    Behavior<Object> onMoveLog(MoveLog move) {
+    /** Ignored: the log stays in its folder. */
+    Behavior<PartitionMessage> onMoveLog(MoveLog move) {
         return this;
     }
 
-    Behavior<Object> onLogCopied(OwnMessage.LogCopied copied) {
+    Behavior<PartitionMessage> onLogCopied(OwnMessage.LogCopied copied) {
         return this;
     }
 
-    Behavior<Object> onReportDamage(ReportDamage damage) {
+    Behavior<PartitionMessage> onReportDamage(ReportDamage damage) {
         return this;
     }
 
-    Behavior<Object> onReportBadBatch(ReportBadBatch bad) {
+    Behavior<PartitionMessage> onReportBadBatch(ReportBadBatch bad) {
         return this;
     }
 
-    /** A replica that is closed by now need not be mended. */
-    Behavior<Object> onDamageAnswered(OwnMessage.DamageAnswered answered) {
+    /** Ignored: a closed replica needs no repair. */
+    Behavior<PartitionMessage> onDamageAnswered(OwnMessage.DamageAnswered answered) {
         return this;
     }
 
-    Behavior<Object> onLingerOver() {
+    Behavior<PartitionMessage> onLingerOver() {
         return this;
     }
 
-    private Behavior<Object> onPostStop() {
+    private Behavior<PartitionMessage> onPostStop() {
         Closing.stopped(lifecycle);
         return this;
     }

@@ -11,21 +11,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends that would begin a transaction here. Each waits for the word of its producer's coordinator, and what the same producer
- * sends meanwhile waits behind it; nobody else does. Only touched by the actor.
+ * Appends that would begin a transaction on this partition, waiting for their coordinator's response. Later appends of
+ * the same producer wait behind them; other producers do not. Only used on the actor.
  */
 public final class JoiningProducers {
 
     private record Producer(long id, short epoch) {}
 
-    /** What one coordinator is asked, once for all that wait for it. */
-    public static final class Question {
+    /** One request to a coordinator, shared by all appends that wait for it. */
+    public static final class JoinRequest {
 
         private final Producer producer;
         private final TransactionalProducer transactional;
         private final List<PendingAppend> waiting = new ArrayList<>(1);
 
-        private Question(Producer producer, TransactionalProducer transactional) {
+        private JoinRequest(Producer producer, TransactionalProducer transactional) {
             this.producer = producer;
             this.transactional = transactional;
         }
@@ -44,10 +44,10 @@ public final class JoiningProducers {
     }
 
     private final int waitingMax;
-    private final Map<Producer, Question> asked = new LinkedHashMap<>();
+    private final Map<Producer, JoinRequest> asked = new LinkedHashMap<>();
     private int waiting;
 
-    /** @param waitingMax so many appends may wait */
+    /** @param waitingMax the maximum number of waiting appends */
     public JoiningProducers(int waitingMax) {
         this.waitingMax = waitingMax;
     }
@@ -56,59 +56,60 @@ public final class JoiningProducers {
         return waiting >= waitingMax;
     }
 
-    /** Whether there is something that {@code append} must not overtake. */
+    /** Whether earlier appends of the same producer and epoch are waiting. */
     public boolean isBehind(PendingAppend append) {
         return !asked.isEmpty() && asked.containsKey(producer(append));
     }
 
-    /** Returns what is to be asked now; null: it has been. */
+    /** Returns the request to send, or null if one is already pending for this producer. */
     @Nullable
-    public Question add(PendingAppend append, TransactionalProducer transactional) {
+    public JoinRequest add(PendingAppend append, TransactionalProducer transactional) {
         Producer producer = producer(append);
-        Question question = asked.get(producer);
-        boolean isNew = question == null;
-        if (question == null) question = new Question(producer, transactional);
-        if (isNew) asked.put(producer, question);
-        question.waiting.add(append);
+        JoinRequest join = asked.get(producer);
+        boolean isNew = join == null;
+        if (join == null) join = new JoinRequest(producer, transactional);
+        if (isNew) asked.put(producer, join);
+        join.waiting.add(append);
         waiting++;
-        return isNew ? question : null;
+        return isNew ? join : null;
     }
 
     private static Producer producer(PendingAppend append) {
         return new Producer(append.producerId(), append.producerEpoch());
     }
 
-    /** Takes out all that have waited for this answer; none if it is not awaited any more. */
-    public List<PendingAppend> answered(Question question) {
-        if (!asked.remove(question.producer, question)) return List.of();
-        waiting -= question.waiting.size();
-        return question.waiting;
+    /** Removes and returns the appends that waited for this request; none if it is no longer pending. */
+    public List<PendingAppend> answered(JoinRequest join) {
+        if (!asked.remove(join.producer, join)) return List.of();
+        waiting -= join.waiting.size();
+        return join.waiting;
     }
 
     /**
-     * A marker was written: takes out what belonged to the transaction that it ends. What joins by being written is of the next
-     * one if it has the marker's epoch, and may come before the marker does; else a producer hears of the end first.
+     * Removes and returns the appends of the transaction that {@code marker} has ended. If the producer adds partitions
+     * implicitly, appends with the marker's epoch belong to the next transaction and stay: they may arrive before the
+     * marker. Other producers begin the next transaction only after the end is confirmed.
      */
     public List<PendingAppend> ended(TransactionMarker marker) {
         if (asked.isEmpty()) return List.of();
         List<PendingAppend> late = new ArrayList<>();
-        for (Iterator<Question> all = asked.values().iterator(); all.hasNext(); ) {
-            Question question = all.next();
-            boolean isNext = question.transactional.joins() && question.epoch() == marker.epoch();
-            if (question.producerId() != marker.producerId() || question.epoch() > marker.epoch() || isNext) continue;
+        for (Iterator<JoinRequest> all = asked.values().iterator(); all.hasNext(); ) {
+            JoinRequest join = all.next();
+            boolean isNext = join.transactional.joins() && join.epoch() == marker.epoch();
+            if (join.producerId() != marker.producerId() || join.epoch() > marker.epoch() || isNext) continue;
             all.remove();
-            late.addAll(question.waiting);
+            late.addAll(join.waiting);
         }
         waiting -= late.size();
         return late;
     }
 
     public void refuseAll(Refusal why) {
-        List<Question> all = List.copyOf(asked.values());
+        List<JoinRequest> all = List.copyOf(asked.values());
         asked.clear();
         waiting = 0;
-        for (Question question : all)
-            for (PendingAppend append : question.waiting) {
+        for (JoinRequest join : all)
+            for (PendingAppend append : join.waiting) {
                 append.refuse(why);
                 append.release();
             }

@@ -23,25 +23,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a kind at a time for a whole node: when a follower goes, all its partitions ask at once, and what
- * comes while one request is under way goes together with the next. Bounded, since a replica asks for one thing at a
- * time.
+ * Batches a node's requests to the controller, with one request of each kind in flight. When a follower fails, all its
+ * partitions propose at once; proposals that arrive during a request share the next one. The queues are bounded, since
+ * a replica has one request pending at a time.
  */
 public final class BatchedChannel implements ControllerChannel {
 
     private final ControllerAccess controller;
     private final int changesPerRequestMax;
     private final Predicate<InSyncMember> mayJoin;
-    private final Line<IsrChange> proposals;
-    private final Line<ReplicaReport> reports;
+    private final RequestQueue<IsrChange> proposals;
+    private final RequestQueue<ReplicaReport> reports;
 
-    /** By themselves: a controller of an earlier version does not answer, and others need not wait for that. */
-    private final Line<ReplicaReport> damages;
+    /** Sent separately: an older controller does not answer them, and other reports must not wait for that. */
+    private final RequestQueue<ReplicaReport> damages;
 
     /**
-     * @param nodeEpoch what the controller calls this process
-     * @param mayJoin whether the controller would let it, as far as is known here
-     * @param changesPerRequestMax so that neither a request nor its answer outgrows a frame between nodes
+     * @param nodeEpoch the epoch that the controller gave this process
+     * @param mayJoin whether the controller would accept a joining replica, as far as this node knows
+     * @param changesPerRequestMax keeps requests and responses within the frame size between nodes
      */
     public BatchedChannel(
             int nodeId,
@@ -52,15 +52,15 @@ public final class BatchedChannel implements ControllerChannel {
         this.controller = controller;
         this.changesPerRequestMax = changesPerRequestMax;
         this.mayJoin = mayJoin;
-        this.proposals =
-                new Line<>((changes, replyTo) -> new AlterPartitions(nodeId, nodeEpoch.getAsLong(), changes, replyTo));
+        this.proposals = new RequestQueue<>(
+                (changes, replyTo) -> new AlterPartitions(nodeId, nodeEpoch.getAsLong(), changes, replyTo));
         BiFunction<List<ReplicaReport>, ActorRef<AlterPartitionsResult>, ControllerCommand> report =
                 (reports, replyTo) -> new ReportReplicas(nodeId, nodeEpoch.getAsLong(), reports, replyTo);
-        this.reports = new Line<>(report);
-        this.damages = new Line<>(report);
+        this.reports = new RequestQueue<>(report);
+        this.damages = new RequestQueue<>(report);
     }
 
-    /** Who would be refused is left out, so that the others need not wait for it. */
+    /** Leaves out joining replicas that the controller would refuse, so that they do not delay the others. */
     @Override
     public CompletionStage<IsrChanged> propose(IsrChange change) {
         List<InSyncMember> named = change.newInSyncReplicas();
@@ -81,38 +81,38 @@ public final class BatchedChannel implements ControllerChannel {
     }
 
     /**
-     * As the controller would refuse it, but at once, also while there is none: a node that leaves still fetches, and
-     * as long as a proposal is open nothing is committed without those it names.
+     * Refuses as the controller would, but at once and even without a controller. A node that is shutting down still
+     * fetches, and a pending proposal would make commits wait for it.
      */
     private static CompletionStage<IsrChanged> refusedHere(IsrChange change) {
         Refusal why = new Refusal(ErrorCode.INELIGIBLE_REPLICA, "a node that would join is not up");
         return CompletableFuture.completedFuture(new IsrChanged(change.topic(), change.partition(), null, why));
     }
 
-    private record Question<T>(T what, CompletableFuture<IsrChanged> answer) {}
+    private record Pending<T>(T what, CompletableFuture<IsrChanged> answer) {}
 
-    private final class Line<T> {
+    private final class RequestQueue<T> {
         private final BiFunction<List<T>, ActorRef<AlterPartitionsResult>, ControllerCommand> command;
-        private final List<Question<T>> waiting = new ArrayList<>();
+        private final List<Pending<T>> waiting = new ArrayList<>();
         private boolean asking;
 
-        Line(BiFunction<List<T>, ActorRef<AlterPartitionsResult>, ControllerCommand> command) {
+        RequestQueue(BiFunction<List<T>, ActorRef<AlterPartitionsResult>, ControllerCommand> command) {
             this.command = command;
         }
 
         CompletionStage<IsrChanged> ask(T what) {
             CompletableFuture<IsrChanged> answer = new CompletableFuture<>();
             synchronized (this) {
-                waiting.add(new Question<>(what, answer));
+                waiting.add(new Pending<>(what, answer));
             }
             askNext();
             return answer;
         }
 
         private void askNext() {
-            List<Question<T>> together = take();
+            List<Pending<T>> together = take();
             if (together.isEmpty()) return;
-            List<T> all = together.stream().map(Question::what).toList();
+            List<T> all = together.stream().map(Pending::what).toList();
             controller
                     .<AlterPartitionsResult>ask(replyTo -> command.apply(all, replyTo))
                     .whenComplete((result, failure) -> {
@@ -122,11 +122,11 @@ public final class BatchedChannel implements ControllerChannel {
                     });
         }
 
-        private synchronized List<Question<T>> take() {
+        private synchronized List<Pending<T>> take() {
             if (asking || waiting.isEmpty()) return List.of();
             asking = true;
-            List<Question<T>> next = waiting.subList(0, Math.min(waiting.size(), changesPerRequestMax));
-            List<Question<T>> taken = List.copyOf(next);
+            List<Pending<T>> next = waiting.subList(0, Math.min(waiting.size(), changesPerRequestMax));
+            List<Pending<T>> taken = List.copyOf(next);
             next.clear();
             return taken;
         }
@@ -137,7 +137,7 @@ public final class BatchedChannel implements ControllerChannel {
     }
 
     private static <T> void answer(
-            List<Question<T>> asked, @Nullable AlterPartitionsResult result, @Nullable Throwable failure) {
+            List<Pending<T>> asked, @Nullable AlterPartitionsResult result, @Nullable Throwable failure) {
         List<IsrChanged> outcomes = result == null ? List.of() : result.results();
         for (int i = 0; i < asked.size(); i++) {
             CompletableFuture<IsrChanged> answer = asked.get(i).answer();
