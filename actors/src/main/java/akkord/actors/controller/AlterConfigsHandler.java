@@ -87,6 +87,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         private final Map<String, Map<String, String>> topics = new HashMap<>();
         private final Map<Integer, Map<String, String>> nodes = new HashMap<>();
         private final Map<String, Map<String, String>> groups = new HashMap<>();
+        /** The groups of this request that had no settings before. */
+        private int newGroups;
 
         Request(ControllerState state, AlterConfigs command) {
             this.state = state;
@@ -153,7 +155,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             refuseIfInvalid(GroupConfigSchema.validate(settings, rules.settings()));
             if (settings.equals(present)) return;
             int max = rules.limits().groupsWithSettingsMax();
-            if (present.isEmpty() && state.groupConfig().size() + groups.size() >= max)
+            if (present.isEmpty() && state.groupConfig().size() + newGroups++ >= max)
                 throw refuse(
                         ErrorCode.POLICY_VIOLATION,
                         max + " groups have settings of their own already (akkord.controller.groups-with-settings-max):"

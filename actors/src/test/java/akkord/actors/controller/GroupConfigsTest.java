@@ -72,6 +72,17 @@ class GroupConfigsTest {
     }
 
     @Test
+    void aChangeOfAnExistingGroupDoesNotCountAgainstTheLimit() {
+        for (String group : List.of("a", "b")) alter(group, set(SESSION, "50000"));
+
+        List<TopicResult> results = one.alter(
+                ConfigChange.ofGroup("a", false, List.of(set(SESSION, "50001"))),
+                ConfigChange.ofGroup("c", false, List.of(set(SESSION, "50000"))));
+
+        assertThat(results).allMatch(result -> result.why() == null);
+    }
+
+    @Test
     void whatAnOlderAkkordHasStoredHasNoSettingsOfGroups() throws Exception {
         String stored = "{\"version\":3,\"clusterId\":\"c\",\"nodes\":{},\"topics\":{},\"nodeConfig\":{}";
         ObjectMapper mapper = new ObjectMapper().registerModule(new ParameterNamesModule());
