@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes an actor when something of it is due, to the millisecond. Akka's own timers count in ticks, which are long where a
- * node that has nothing to do is to be woken rarely, and come up to three of them too late. Only touched by the actor.
+ * Wakes an actor at a deadline, to the millisecond. Akka's timers count in ticks, which are configured long so that an
+ * idle node wakes rarely, and fire up to three ticks late. Not thread-safe: only the actor uses it.
  */
 public final class Alarm {
 
@@ -16,12 +16,15 @@ public final class Alarm {
     private long atMillis = NEVER;
     private @Nullable CompletableFuture<Void> set;
 
-    /** @param ring run by a thread that others need, too */
+    /** @param ring runs on a shared timer thread, so it must not block */
     public Alarm(Runnable ring) {
         this.ring = ring;
     }
 
-    /** It rings then, or earlier: one that is too early costs less than to set it anew each time. */
+    /**
+     * Rings at {@code whenMillis} or earlier. An earlier alarm is kept, because an early wake-up is cheaper than a
+     * reset on every call.
+     */
     public void ringBy(long whenMillis, long nowMillis) {
         if (whenMillis >= atMillis) return;
         off();
@@ -32,7 +35,7 @@ public final class Alarm {
         set = next;
     }
 
-    /** It has rung, or is not to ring any more. */
+    /** Cancels the alarm. Must also be called after it has rung. */
     public void off() {
         if (set != null) set.cancel(false);
         set = null;

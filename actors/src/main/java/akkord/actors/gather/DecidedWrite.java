@@ -3,13 +3,14 @@ package akkord.actors.gather;
 import java.util.List;
 
 /**
- * What was decided, and what may be done once it is on record.
+ * The events to persist, and the action to run once they are persisted.
  *
- * @param parts are written one after the other, because they are too much for one write; nothing is decided in between
- * @param afterwards answers those who have asked
- * @param stops whether the actor ends then
- * @param confirms whether {@code afterwards} must wait until the journal has confirmed that the actor has no successor, even if
- *     there is nothing to write
+ * @param parts batches of events, written in order because they are too large for one write; no command is handled in
+ *     between
+ * @param afterwards sends the replies
+ * @param stops whether the actor stops after the write
+ * @param confirms whether {@code afterwards} must wait until the journal has confirmed that the actor has no successor,
+ *     even if there is nothing to write
  */
 public record DecidedWrite<E>(List<List<E>> parts, Runnable afterwards, boolean stops, boolean confirms) {
 

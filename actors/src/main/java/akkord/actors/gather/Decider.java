@@ -3,21 +3,20 @@ package akkord.actors.gather;
 import java.util.List;
 
 /**
- * What an event-sourced actor is about: its rules, and what follows from them. {@link Journaled} does the rest and is the only
- * one to call it, from the actor's own thread.
+ * The domain logic of an event-sourced actor. Only {@link Journaled} calls it, on the actor's thread.
  *
- * @param <E> what the journal keeps of each change
- * @param <S> what the events lead to; may be one object that changes
+ * @param <E> the event type
+ * @param <S> the state type; may be one mutable object
  */
 public interface Decider<E, S> {
 
-    /** Of which the journal knows nothing. */
+    /** The state before the first event. */
     S empty();
 
-    /** For each event: when the journal is read, and when it was written. */
+    /** Called for each event, both during recovery and after it has been persisted. */
     S apply(S state, E event);
 
-    /** What the journal keeps in the place of all events so far; it changes no more. */
+    /** The snapshot that replaces all events so far. It must not change afterwards. */
     default Object snapshot(S state) {
         return state;
     }
@@ -25,26 +24,26 @@ public interface Decider<E, S> {
     /** The reverse of {@link #snapshot}. */
     S restore(Object snapshot);
 
-    /** Whether the event calls for a snapshot, however few there are since the last one. */
+    /** Whether to take a snapshot after this event, regardless of the number of events since the last one. */
     default boolean callsForSnapshot(E event) {
         return false;
     }
 
-    /** All events have been read. */
+    /** Called when recovery has completed. */
     default void recovered(S state) {}
 
     /**
-     * What all of {@code messages} lead to, in their order.
+     * Handles a batch of messages in order.
      *
-     * @param messages commands, {@link Reminder}, and answers to what the actor has asked others
+     * @param messages commands, {@link Reminder}s, and replies to the actor's own requests
      */
     DecidedWrite<E> decide(S state, List<?> messages);
 
-    /** Whether what the actor stands for is over, so that the journal need not keep anything of it. */
+    /** Whether the entity no longer exists, so that its events and snapshots can be deleted. */
     default boolean hasEnded() {
         return false;
     }
 
-    /** The actor has stopped, for whatever reason. */
+    /** Called when the actor has stopped, for any reason. */
     default void stopped() {}
 }

@@ -15,63 +15,73 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before a behavior that persists: collects all that comes while it writes, and hands it over at once, so that
- * thousands of commands share a write. Akka's own stash is never used for more than what comes first, while the actor
- * recovers: it would hand things over one inside the other, until the stack is full, and it drops what is too much, whoever
- * waits for it. It is no actor of its own: there may be thousands of these, and a second actor for each is a tenth more memory.
+ * Queues the messages that arrive while a persistent behavior is writing, and delivers them as one batch, so that
+ * thousands of commands share a write. Akka's stash only ever holds the first batch, during recovery: it unstashes
+ * recursively until the stack overflows, and drops messages without a reply when it is full. This is an interceptor
+ * because there may be thousands of entities, and a second actor for each would take a tenth more memory.
  *
- * @param <C> the commands
+ * <p>The persistent behavior has the sealed message type {@link Delivery}. The mailbox cannot have one: commands and
+ * replies arrive from other nodes under their own types, and Akka Persistence sends its messages to the same actor.
+ *
+ * @param <C> the command type
  */
-public final class Gatherer<C> extends BehaviorInterceptor<Object, Object> {
+public final class Gatherer<C> extends BehaviorInterceptor<Object, Gatherer.Delivery> {
+
+    private static final String AKKA_PERSISTENCE = "akka.persistence.";
 
     private final Kinds<C> kinds;
     private final Bounds bounds;
     private final Consumer<C> refuse;
     private final Queue<Object> waiting = new ArrayDeque<>(1);
-    /** What the behavior was given and is not done with; empty: it is ready for more. */
-    private List<?> handed = List.of();
-    /** It has been told that too many wait. */
+    /** The batch in progress; empty if the behavior is ready for the next. */
+    private List<?> inProgress = List.of();
+    /** Whether the full queue has been logged during the current batch. */
     private boolean refusing;
 
     /**
-     * What comes to the actor, but for what Akka itself tells it.
+     * The messages that the actor accepts, apart from Akka's internal ones.
      *
-     * @param commands what others ask; too many are refused
-     * @param own the answers to what the actor has asked others: it counts on them, so that none is refused, and there are no
-     *     more than it has asked for
-     * @param stop an order that is not lost, however many wait; null: there is none
+     * @param commands the type of requests, which are refused when the queue is full
+     * @param own the types of replies to the actor's own requests. They are never refused: the actor depends on them,
+     *     and its requests bound their number
+     * @param stop the stop command, which is never refused; null if there is none
      */
     public record Kinds<C>(
             Class<C> commands, Set<Class<?>> own, @Nullable C stop) {}
 
     /**
-     * @param waitingMax how many commands may wait; further ones are refused
-     * @param stopWithin how long it may take to stop. Then it is stopped, whatever it waits for: a shard that is to move
-     *     waits for its entities for ever, and so does everybody who asks one that is to sleep
+     * @param waitingMax how many commands may be queued; further ones are refused
+     * @param stopWithin the timeout for a graceful stop, after which the actor is stopped by force. Otherwise a shard
+     *     handoff, or a request to a passivating entity, could wait forever
      */
     public record Bounds(int waitingMax, int perWriteMax, Duration stopWithin) {}
 
-    /** What has come, in its order; nothing else comes until it has been said that this is done with. */
-    public record Several(List<?> messages) {}
+    /** The messages of the persistent behavior. */
+    sealed interface Delivery {}
+
+    /** Messages in arrival order. The next batch is delivered only after {@link Callbacks#ready}. */
+    record Batch(List<?> messages) implements Delivery {}
+
+    /** Continues the work on the current batch. */
+    record Resume() implements Delivery {}
 
     /**
-     * What the behavior that persists is given.
+     * The callbacks by which the persistent behavior asks for its next {@link Delivery}. Any thread may run them.
      *
-     * @param actor whom others see
-     * @param ready to be run when all of a {@link Several} is done with; any thread
-     * @param again to be run when not all that it led to is done: an empty one comes next, before anything else
+     * @param ready reports that the current batch is finished
+     * @param resume reports that the current batch needs another step, and requests a {@link Resume}
      */
-    public record Front<C>(ActorRef<C> actor, Runnable ready, Runnable again) {}
+    record Callbacks(Runnable ready, Runnable resume) {}
 
-    private enum Inner {
+    private enum Control {
         READY,
-        AGAIN,
-        STOP_AT_ONCE
+        RESUME,
+        FORCE_STOP
     }
 
     private Gatherer(Kinds<C> kinds, Bounds bounds, Consumer<C> refuse) {
@@ -81,32 +91,34 @@ public final class Gatherer<C> extends BehaviorInterceptor<Object, Object> {
         this.refuse = refuse;
     }
 
-    /**
-     * @param refuse told of each command that nobody will carry out
-     * @param persisting the behavior that is given {@link Several}, and nothing else
-     */
-    public static <C> Behavior<C> create(
-            Kinds<C> kinds, Bounds bounds, Consumer<C> refuse, Function<Front<C>, Behavior<Object>> persisting) {
-        return Behaviors.<Object>setup(actor -> {
+    /** @param refuse called for each command that will not be executed */
+    static <C> Behavior<C> create(
+            Kinds<C> kinds,
+            Bounds bounds,
+            Consumer<C> refuse,
+            BiFunction<Self, Callbacks, Behavior<Delivery>> persisting) {
+        return Behaviors.<Object>setup(actor -> Behaviors.withTimers(timers -> {
                     ActorRef<Object> self = actor.getSelf();
-                    Front<C> front =
-                            new Front<>(self.narrow(), () -> self.tell(Inner.READY), () -> self.tell(Inner.AGAIN));
-                    return Behaviors.intercept(() -> new Gatherer<>(kinds, bounds, refuse), persisting.apply(front));
-                })
+                    Callbacks callbacks =
+                            new Callbacks(() -> self.tell(Control.READY), () -> self.tell(Control.RESUME));
+                    return Behaviors.intercept(
+                            () -> new Gatherer<>(kinds, bounds, refuse),
+                            persisting.apply(new Self(actor, timers), callbacks));
+                }))
                 .narrow();
     }
 
     @Override
-    public Behavior<Object> aroundReceive(
-            TypedActorContext<Object> actor, Object received, ReceiveTarget<Object> persisting) {
+    public Behavior<Delivery> aroundReceive(
+            TypedActorContext<Object> actor, Object received, ReceiveTarget<Delivery> persisting) {
         Object message = LocalRequest.unwrap(received);
-        if (message == Inner.READY) return onReady(actor, persisting);
-        if (message == Inner.AGAIN) return persisting.apply(actor, new Several(List.of()));
-        if (message == Inner.STOP_AT_ONCE) return onStopAtOnce(actor);
+        if (message == Control.READY) return onReady(actor, persisting);
+        if (message == Control.RESUME) return persisting.apply(actor, new Resume());
+        if (message == Control.FORCE_STOP) return onForceStop(actor);
         if (message.equals(kinds.stop())) return onStop(actor, message, persisting);
         boolean isCommand = kinds.commands().isInstance(message);
-        if (!isCommand && !isOwn(message)) return persisting.apply(actor, message);
-        if (!isCommand || handed.isEmpty() || waiting.size() < bounds.waitingMax())
+        if (!isCommand && !isOwn(message)) return forwardInternal(actor, message, persisting);
+        if (!isCommand || inProgress.isEmpty() || waiting.size() < bounds.waitingMax())
             return take(actor, message, persisting);
         if (!refusing)
             actor.asJava()
@@ -120,21 +132,30 @@ public final class Gatherer<C> extends BehaviorInterceptor<Object, Object> {
         return Behaviors.same();
     }
 
+    /** Akka Persistence consumes its own messages before the command handler. Any other message is unhandled. */
+    @SuppressWarnings("unchecked")
+    private static Behavior<Delivery> forwardInternal(
+            TypedActorContext<Object> actor, Object message, ReceiveTarget<Delivery> persisting) {
+        if (!message.getClass().getName().startsWith(AKKA_PERSISTENCE)) return Behaviors.unhandled();
+        return (Behavior<Delivery>)
+                (Behavior<?>) ((ReceiveTarget<Object>) (ReceiveTarget<?>) persisting).apply(actor, message);
+    }
+
     private boolean isOwn(Object message) {
         return message instanceof Reminder || kinds.own().contains(message.getClass());
     }
 
     /**
-     * Stopped by request, or because the journal could not be read or written: the shard starts another one when it is needed.
-     * Who has been answered already hears no second answer.
+     * Refuses all pending commands when the actor stops, on request or after a journal failure. The shard restarts it
+     * on demand. A requester that already has its reply does not see the second one.
      */
     @Override
-    public Behavior<Object> aroundSignal(
-            TypedActorContext<Object> actor, Signal signal, SignalTarget<Object> persisting) {
-        Behavior<Object> next = persisting.apply(actor, signal);
+    public Behavior<Delivery> aroundSignal(
+            TypedActorContext<Object> actor, Signal signal, SignalTarget<Delivery> persisting) {
+        Behavior<Delivery> next = persisting.apply(actor, signal);
         if (signal instanceof PostStop) {
-            // Akka drops what a behavior was given before it had started, if it never does
-            refuse(handed);
+            // Akka drops the batch that was delivered during recovery if the recovery never completes
+            refuse(inProgress);
             refuse(waiting);
             waiting.clear();
         }
@@ -147,20 +168,22 @@ public final class Gatherer<C> extends BehaviorInterceptor<Object, Object> {
                 refuse.accept(kinds.commands().cast(each));
     }
 
-    private Behavior<Object> take(TypedActorContext<Object> actor, Object message, ReceiveTarget<Object> persisting) {
-        if (handed.isEmpty()) return hand(actor, List.of(message), persisting);
+    private Behavior<Delivery> take(
+            TypedActorContext<Object> actor, Object message, ReceiveTarget<Delivery> persisting) {
+        if (inProgress.isEmpty()) return deliver(actor, List.of(message), persisting);
         waiting.add(message);
         return Behaviors.same();
     }
 
-    private Behavior<Object> onStop(TypedActorContext<Object> actor, Object message, ReceiveTarget<Object> persisting) {
-        Behavior<Object> next = take(actor, message, persisting);
+    private Behavior<Delivery> onStop(
+            TypedActorContext<Object> actor, Object message, ReceiveTarget<Delivery> persisting) {
+        Behavior<Delivery> next = take(actor, message, persisting);
         if (Behavior.isAlive(next))
-            actor.asJava().scheduleOnce(bounds.stopWithin(), actor.asJava().getSelf(), Inner.STOP_AT_ONCE);
+            actor.asJava().scheduleOnce(bounds.stopWithin(), actor.asJava().getSelf(), Control.FORCE_STOP);
         return next;
     }
 
-    private Behavior<Object> onStopAtOnce(TypedActorContext<Object> actor) {
+    private Behavior<Delivery> onForceStop(TypedActorContext<Object> actor) {
         actor.asJava()
                 .getLog()
                 .warn(
@@ -170,17 +193,18 @@ public final class Gatherer<C> extends BehaviorInterceptor<Object, Object> {
         return Behaviors.stopped();
     }
 
-    private Behavior<Object> onReady(TypedActorContext<Object> actor, ReceiveTarget<Object> persisting) {
-        handed = List.of();
+    private Behavior<Delivery> onReady(TypedActorContext<Object> actor, ReceiveTarget<Delivery> persisting) {
+        inProgress = List.of();
         refusing = false;
         if (waiting.isEmpty()) return Behaviors.same();
-        List<Object> several = new ArrayList<>();
-        while (!waiting.isEmpty() && several.size() < bounds.perWriteMax()) several.add(waiting.remove());
-        return hand(actor, several, persisting);
+        List<Object> batch = new ArrayList<>();
+        while (!waiting.isEmpty() && batch.size() < bounds.perWriteMax()) batch.add(waiting.remove());
+        return deliver(actor, batch, persisting);
     }
 
-    private Behavior<Object> hand(TypedActorContext<Object> actor, List<?> several, ReceiveTarget<Object> persisting) {
-        handed = several;
-        return persisting.apply(actor, new Several(several));
+    private Behavior<Delivery> deliver(
+            TypedActorContext<Object> actor, List<?> batch, ReceiveTarget<Delivery> persisting) {
+        inProgress = batch;
+        return persisting.apply(actor, new Batch(batch));
     }
 }

@@ -14,34 +14,36 @@ import akka.persistence.typed.javadsl.EffectBuilder;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
+import akkord.actors.gather.Gatherer.Batch;
 import akkord.actors.gather.Gatherer.Bounds;
-import akkord.actors.gather.Gatherer.Front;
+import akkord.actors.gather.Gatherer.Callbacks;
+import akkord.actors.gather.Gatherer.Delivery;
 import akkord.actors.gather.Gatherer.Kinds;
-import akkord.actors.gather.Gatherer.Several;
 import akkord.actors.retention.Retention;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event-sourced actor, but for what it is about: what comes while it writes is gathered, decided together and written
- * together, and answered once that is on record.
+ * The generic shell of an event-sourced actor. Commands that arrive during a write are handled as one batch, persisted
+ * in one write, and answered after it.
  *
- * <p>One whose write fails stops, and all that it had decided is forgotten with it. The journal refuses a writer that has been
- * succeeded, so that one on a node that was cut off acknowledges no change. A decision without events can ask for the same
+ * <p>A failed write stops the actor and discards its unpersisted decisions. The journal refuses a writer that has a
+ * successor, so an actor on an isolated node acknowledges no change. A decision without events can ask for the same
  * guarantee ({@link DecidedWrite#confirms}): it then waits for a {@link SuccessorCheck} as it would for a write.
  */
-public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
+public final class Journaled<E, S> extends EventSourcedBehavior<Delivery, E, S> {
 
-    private final ActorContext<Object> actor;
-    private final Front<?> front;
+    private final ActorContext<?> actor;
+    private final Callbacks callbacks;
     private final Self self;
     private final Decider<E, S> decider;
     private final Retention retention;
 
-    /** Decided, and more than the journal takes at a time: this is written before anything else is decided. */
+    /** The unfinished part of the current decision. It is completed before the next batch is handled. */
     private @Nullable DecidedWrite<E> unwritten;
 
     /** The check for which {@link #unwritten} waits; null if there is none. */
@@ -52,21 +54,21 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
     private Journaled(
             PersistenceId id,
             int snapshotEvery,
-            ActorContext<Object> actor,
-            Front<?> front,
+            ActorContext<?> actor,
+            Callbacks callbacks,
             Self self,
             Decider<E, S> decider) {
         super(id);
         this.actor = actor;
-        this.front = front;
+        this.callbacks = callbacks;
         this.self = self;
         this.decider = decider;
         this.retention = new Retention(actor, id, snapshotEvery);
     }
 
     /**
-     * @param snapshotEvery so many events there are between two snapshots at most
-     * @param refuse told of each command that nobody will carry out
+     * @param snapshotEvery the maximum number of events between two snapshots
+     * @param refuse called for each command that will not be executed
      */
     public static <C, E, S> Behavior<C> create(
             PersistenceId id,
@@ -79,10 +81,8 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
                 kinds,
                 bounds,
                 refuse,
-                front -> Behaviors.setup(actor -> Behaviors.withTimers(timers -> {
-                    Self self = new Self(actor, timers);
-                    return new Journaled<>(id, snapshotEvery, actor, front, self, decider.apply(self));
-                })));
+                (self, callbacks) -> Behaviors.setup(
+                        actor -> new Journaled<>(id, snapshotEvery, actor, callbacks, self, decider.apply(self))));
     }
 
     @Override
@@ -128,12 +128,12 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
                 .build();
     }
 
-    /** Not Akka's builder: what it builds is ten objects for each of thousands of actors. */
+    /** Avoids Akka's handler builder, which allocates ten objects for each of thousands of actors. */
     @Override
-    public CommandHandler<Object, E, S> commandHandler() {
-        return (state, message) -> message instanceof Several several
-                ? write(unwritten == null ? decider.decide(state, several.messages()) : unwritten)
-                : Effect().unhandled();
+    public CommandHandler<Delivery, E, S> commandHandler() {
+        return (state, delivery) -> delivery instanceof Batch batch
+                ? write(decider.decide(state, batch.messages()))
+                : write(Objects.requireNonNull(unwritten, "only an unfinished decision is resumed"));
     }
 
     private Effect<E, S> write(DecidedWrite<E> writing) {
@@ -148,7 +148,7 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
                 events.isEmpty() ? Effect().none() : Effect().persist(events);
         if (!writing.isLastPart()) {
             unwritten = writing.rest();
-            return written.thenRun(() -> front.again().run());
+            return written.thenRun(() -> callbacks.resume().run());
         }
         unwritten = null;
         written = written.thenRun(() -> finish(writing));
@@ -159,7 +159,7 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
         unwritten = waiting;
         check = SuccessorCheck.isCurrent(
                 actor.getSystem(), persistenceId(), lastSequenceNumber(actor), !hasEvents || decider.hasEnded());
-        check.whenComplete((isCurrent, failure) -> front.again().run());
+        check.whenComplete((isCurrent, failure) -> callbacks.resume().run());
         return Effect().none();
     }
 
@@ -176,17 +176,17 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Object, E, S> {
     private void finish(DecidedWrite<E> writing) {
         writing.afterwards().run();
         if (writing.stops()) return;
-        forgetWhatHasEnded();
-        front.ready().run();
+        deleteIfEnded();
+        callbacks.ready().run();
     }
 
-    private void forgetWhatHasEnded() {
+    private void deleteIfEnded() {
         if (decider.hasEnded()) retention.ended(lastSequenceNumber(actor));
     }
 
     private void recovered(S state) {
         decider.recovered(state);
-        forgetWhatHasEnded();
+        deleteIfEnded();
     }
 
     private void stopped() {

@@ -1,9 +1,9 @@
 package akkord.actors.gather;
 
-/** What an actor tells itself. */
+/** Timer messages that an actor sends to itself. */
 public enum Reminder {
-    /** Something has taken too long. */
+    /** A deadline may have passed. */
     DEADLINE,
-    /** Has anybody asked? */
+    /** Time to check whether the actor is idle and can passivate. */
     IDLE_CHECK
 }

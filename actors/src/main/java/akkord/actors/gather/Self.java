@@ -5,7 +5,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 
-/** An event-sourced actor, as its {@link Decider} sees it. */
+/** Gives a {@link Decider} access to its actor's context and timers. */
 public final class Self {
 
     private final ActorContext<Object> actor;
@@ -23,27 +23,27 @@ public final class Self {
         return actor;
     }
 
-    /** To be told what it has asked others for, and to be asked. */
+    /** The actor's reference, for commands and for replies to its own requests. */
     public ActorRef<Object> ref() {
         return actor.getSelf();
     }
 
-    /** {@link Reminder#DEADLINE} comes then, or earlier. */
+    /** Schedules {@link Reminder#DEADLINE} for {@code atMillis} or earlier. */
     public void wakeBy(long atMillis, long nowMillis) {
         alarm.ringBy(atMillis, nowMillis);
     }
 
-    /** It has come, or is not to come. */
+    /** Cancels the deadline timer. Must also be called after it has fired. */
     public void awake() {
         alarm.off();
     }
 
-    /** {@link Reminder#IDLE_CHECK} comes then, and at no other time. */
+    /** Schedules {@link Reminder#IDLE_CHECK}, replacing any earlier schedule. */
     public void checkIdleIn(Duration next) {
         timers.startSingleTimer(Reminder.IDLE_CHECK, Reminder.IDLE_CHECK, next);
     }
 
-    /** Tells itself {@code command} again and again. */
+    /** Sends {@code command} to the actor periodically. */
     public void repeat(Object command, Duration interval) {
         timers.startTimerWithFixedDelay(command, interval);
     }

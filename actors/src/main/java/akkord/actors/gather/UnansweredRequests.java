@@ -7,14 +7,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Who waits for an answer: until others have come, or what was decided is written. When the actor ends, for whatever reason,
- * they are told to ask again; some would wait for many minutes otherwise.
+ * Tracks requests whose reply waits for other requests or for a write. When the actor stops, they are refused so that
+ * the clients retry; some would otherwise wait for many minutes.
  *
- * @param <C> the commands
+ * @param <C> the command type
  */
 public final class UnansweredRequests<C> {
 
-    /** Small: of thousands of actors most are asked for one thing at a time. */
+    /** Small, because there are thousands of actors and most have one request at a time. */
     private static final int EXPECTED = 2;
 
     private final Set<C> commands = Collections.newSetFromMap(new IdentityHashMap<>(EXPECTED));
@@ -24,7 +24,7 @@ public final class UnansweredRequests<C> {
         this.refuse = refuse;
     }
 
-    /** @return answers {@code command}, which waits until then */
+    /** Tracks {@code command} until the returned callback sends its reply. */
     public <R> Consumer<R> until(C command, ActorRef<R> replyTo) {
         commands.add(command);
         return reply -> {

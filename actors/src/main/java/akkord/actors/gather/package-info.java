@@ -1,6 +1,6 @@
 /**
- * The one shell of all event-sourced actors: {@link Journaled} gathers what comes, has a {@link Decider} decide it, writes it
- * together and then lets it have its effects. Knows Akka, and nothing of what is decided.
+ * The shell shared by all event-sourced actors: {@link Journaled} batches messages, passes them to a {@link Decider},
+ * persists the events in one write and then runs the effects. Depends on Akka, and on no domain logic.
  */
 @NullMarked
 package akkord.actors.gather;
