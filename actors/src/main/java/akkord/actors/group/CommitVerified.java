@@ -7,7 +7,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.transaction.TransactionReply.Joined;
 import java.util.concurrent.CompletionException;
 
-/** To a group from itself: the coordinator of a transactional id has answered, or nobody has. */
+/** A group's message to itself with the transaction coordinator's reply, or a refusal if the request failed. */
 record CommitVerified(UnverifiedCommit commit, Joined answer) {
 
     static Joined unanswered(Throwable failure) {

@@ -4,14 +4,14 @@ import akkord.actors.group.core.GroupPersisted;
 import akkord.protocol.group.GroupType;
 import org.jspecify.annotations.Nullable;
 
-/** What the directory of groups remembers. */
+/** The events of the group directory. */
 sealed interface DirectoryEvent extends GroupPersisted {
 
     /**
-     * New, or not what it was.
+     * A group was added, or its entry changed.
      *
-     * @param sweepAtMillis when it is to be swept at the latest; Long.MAX_VALUE: never
-     * @param type null: written when there was only the classic one
+     * @param sweepAtMillis the latest time for its next sweep; Long.MAX_VALUE for never
+     * @param type null in events from before there were types other than classic
      */
     record Listed(
             String group,

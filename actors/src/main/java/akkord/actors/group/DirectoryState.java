@@ -9,10 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of a directory, by name. Changes in place, for there may be thousands: a directory's actor has it for itself,
- * and the journal is given a {@link #copy}.
+ * The groups of a directory, by name. Mutable, because there may be thousands. Only the directory's actor uses it;
+ * snapshots get a {@link #copy}.
  *
- * @param groups is the caller's no more
+ * @param groups is not copied, so the caller must not use it afterwards
  */
 record DirectoryState(Map<String, Listed> groups) implements GroupPersisted {
 
@@ -36,7 +36,7 @@ record DirectoryState(Map<String, Listed> groups) implements GroupPersisted {
         return this;
     }
 
-    /** One that stays as it is. */
+    /** A copy that later events do not affect. */
     DirectoryState copy() {
         return new DirectoryState(new HashMap<>(groups));
     }

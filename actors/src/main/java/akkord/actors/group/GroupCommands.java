@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** What each kind of command asks of the core. One table for all groups: there may be many. */
+/** Dispatches each command to the core. The table is static because there may be many groups. */
 final class GroupCommands {
 
     private static final Map<Class<?>, BiConsumer<GroupCommands, GroupCommand>> TABLE = new HashMap<>();
@@ -81,7 +81,7 @@ final class GroupCommands {
     private long lastAskedMillis;
     private boolean stopping;
 
-    /** @param swept run when the directory has asked */
+    /** @param swept runs when the directory requests a sweep */
     GroupCommands(
             GroupCore core,
             PendingWrite pending,
@@ -189,7 +189,7 @@ final class GroupCommands {
         pending.add(effects);
     }
 
-    /** What came after the order to stop is answered by nobody, and asked again. */
+    /** Whether a stop command has arrived. Commands in later batches are not executed, and their senders retry. */
     boolean isStopping() {
         return stopping;
     }

@@ -14,16 +14,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the coordinators of a node are given.
+ * The dependencies shared by a node's group coordinators.
  *
- * @param clock milliseconds since 1970, which never go back while the node runs
- * @param forgetShare tells whoever keeps where a share group stands in a partition that nobody will ask again
- * @param metadata what this node knows of the cluster
- * @param configs what groups have set for themselves
- * @param directory told what concerns the group of that name
- * @param wakings of the groups of this node
- * @param transactions know to which transaction offsets belong
- * @param topics makes those that applications of Kafka Streams need
+ * @param clock epoch milliseconds, monotonic while the node runs
+ * @param forgetShare tells the keeper of a share-partition to delete its state
+ * @param metadata this node's view of the cluster
+ * @param configs the per-group settings
+ * @param directory sends a command to the directory of the named group
+ * @param wakings counts the activations of this node's groups
+ * @param transactions verifies transactional offset commits
+ * @param topics creates the internal topics of Kafka Streams applications
  */
 public record GroupContext(
         int nodeId,
@@ -39,7 +39,7 @@ public record GroupContext(
         Supplier<TransactionAccess> transactions,
         TopicMaker topics) {
 
-    /** Where there are no applications of Kafka Streams. */
+    /** A context that creates no topics for Kafka Streams. */
     public GroupContext(
             int nodeId,
             GroupLimits limits,

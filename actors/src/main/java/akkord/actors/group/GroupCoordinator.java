@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The coordinator of one group, as others see it: what is asked while {@link PersistentGroup} writes waits. */
+/** Creates the coordinator actor of one group. Commands are queued while {@link PersistentGroup} writes. */
 public final class GroupCoordinator {
 
-    /** The entity type, and the first part of what the journal calls a group. */
+    /** The entity type, and the prefix of a group's persistence id. */
     public static final String TYPE = "group";
 
     private static final Gatherer.Kinds<GroupCommand> KINDS = new Gatherer.Kinds<>(
@@ -24,17 +24,16 @@ public final class GroupCoordinator {
 
     private GroupCoordinator() {}
 
-    /** What the journal calls it. */
     static String persistenceId(String group) {
         return PREFIX + group;
     }
 
-    /** The reverse of {@link #persistenceId}; null: it is the id of something else. */
+    /** The reverse of {@link #persistenceId}; null if the id is not a group's. */
     public static @Nullable String groupOf(String persistenceId) {
         return persistenceId.startsWith(PREFIX) ? persistenceId.substring(PREFIX.length()) : null;
     }
 
-    /** @param passivate asks that this actor be told {@link GroupCommand.Stop} */
+    /** @param passivate asks the shard to send {@link GroupCommand.Stop} to this actor */
     public static Behavior<GroupCommand> create(
             GroupContext context, String group, Consumer<ActorRef<GroupCommand>> passivate) {
         Gatherer.Bounds bounds = new Gatherer.Bounds(

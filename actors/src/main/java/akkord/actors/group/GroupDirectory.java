@@ -28,14 +28,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Which groups there are: a share of all, by their names. Names survive; where each group stands is what it said last,
- * and empty until it has said something. Wakes sleeping groups whose offsets come of age.
+ * Lists a subset of all groups, chosen by name. The names are persisted. A group's phase is the one that it last
+ * announced, and empty until its first announcement. Wakes passivated groups whose offsets are due to expire.
  *
- * <p>Thousands of groups may be made within seconds: what they say while others are written down waits, and shares a write.
+ * <p>Thousands of groups may be created within seconds, so announcements that arrive during a write share the next one.
  */
 public final class GroupDirectory implements Decider<DirectoryEvent, DirectoryState> {
 
-    /** The entity type, and the first part of what the journal calls a directory. */
+    /** The entity type, and the prefix of a directory's persistence id. */
     public static final String TYPE = "group-directory";
 
     private static final Gatherer.Kinds<DirectoryCommand> KINDS =
@@ -53,14 +53,14 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
     }
 
     /**
-     * @param sweep asks the group of that name to look after its offsets
-     * @param compare told now and then of all groups that are listed: there may be others, or some may be gone
+     * @param sweep asks the named group to expire its old offsets
+     * @param compare periodically receives all listed groups, to find missing and stale entries
      */
     public static Behavior<DirectoryCommand> create(
             String id, GroupSettings settings, Consumer<String> sweep, Consumer<Set<String>> compare) {
         Gatherer.Bounds bounds =
                 new Gatherer.Bounds(settings.waitingMax(), settings.commandsPerWriteMax(), settings.stopTimeout());
-        // groups say again what was not confirmed, and whoever wants a list asks again
+        // dropped commands need no refusal: groups repeat unconfirmed announcements, and list requests are retried
         return Journaled.create(
                 PersistenceId.of(TYPE, id),
                 settings.directorySnapshotEvery(),
@@ -80,7 +80,7 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
         return state.with(event);
     }
 
-    /** The state goes on changing while its snapshot is written. */
+    /** Copies the state, which keeps changing while the snapshot is written. */
     @Override
     public Object snapshot(DirectoryState state) {
         return state.copy();
@@ -132,7 +132,7 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
         list.replyTo().tell(new Groups(part.entries(), part.more()));
     }
 
-    /** What is swept says anew when it is next due. */
+    /** Each swept group announces its next sweep time. */
     private void onSweepDue(DirectoryState state, SweepDue due) {
         state.all().stream()
                 .filter(listed -> listed.sweepAtMillis() <= due.nowMillis())
@@ -141,7 +141,7 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
         compare.accept(Set.copyOf(state.groups().keySet()));
     }
 
-    /** What several commands change, of each group the last, and what is to be done once that is written down. */
+    /** The last change of each group in a batch, and the actions to run after the write. */
     private static final class Changes {
 
         private final DirectoryState state;

@@ -24,12 +24,12 @@ public record GroupSettings(
         int waitingMax,
         int sweptAtATimeMax) {
 
-    /** What the core is to make of closed connections. */
+    /** How the core treats closed connections. */
     public ClosedConnectionLimits closing() {
         return new ClosedConnectionLimits(closedConnectionsCount, closedConnectionGraceMin.toMillis());
     }
 
-    /** How often members come, and partitions are shared out. */
+    /** The intervals of heartbeats and assignments. */
     public MemberPace pace() {
         return new MemberPace((int) heartbeatPerMember.toMillis(), (int) unsettledHeartbeat.toMillis(), (int)
                 assignmentPerMember.toMillis());

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the core has decided and the journal does not have yet, with what may be done once it has. */
+/** The core's events that are not persisted yet, and the effects to run after the write. */
 final class PendingWrite {
 
     private final Map<TopicPartition, CommittedOffset> offsets = new LinkedHashMap<>();
@@ -24,7 +24,7 @@ final class PendingWrite {
         }
     }
 
-    /** Commits that follow each other become one, of the last offset of each partition. */
+    /** Merges consecutive commits into one event with the last offset of each partition. */
     private void add(GroupEvent event) {
         if (event instanceof OffsetsCommitted committed) {
             committed.offsets().forEach(offset -> {
@@ -43,7 +43,7 @@ final class PendingWrite {
         offsets.clear();
     }
 
-    /** What is to be written, in order; it is the caller's now. */
+    /** Removes and returns the pending events, in order. */
     List<GroupEvent> takeEvents() {
         closeCommits();
         List<GroupEvent> events = List.copyOf(others);

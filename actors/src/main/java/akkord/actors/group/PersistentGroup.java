@@ -25,17 +25,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group in its journal: has the core decide, and does what follows once that is on record. Tells its directory where it stands.
+ * Connects a group's core to the journal: passes commands to the core, persists its events and then runs its effects.
+ * Announces the group's state to its directory.
  *
- * <p>A group without members that nobody asks about is put to sleep as it is: what the journal keeps of it is bounded by its
- * snapshots, and to write anything down for thousands of groups at a time would cost more than it saves.
+ * <p>An idle group without members is passivated without a final write. Snapshots already bound its journal, and
+ * writing for thousands of groups at once would cost more than it saves.
  */
 final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
 
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
-    /** A write that takes so long has kept members from being heard. */
+    /** A write this slow has delayed the members' heartbeats. */
     private static final long SLOW_WRITE_MILLIS = 1_000;
-    /** A directory that is away is not told the same after each write. */
+    /** The minimum interval for repeating an unconfirmed announcement, so that it is not resent after each write. */
     private static final long ANNOUNCE_AGAIN_MILLIS = 1_000;
 
     private final Self self;
@@ -48,19 +49,19 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     private final GroupCommands commands;
 
     private boolean recovering = true;
-    /** Whether the journal or the directory has anything of it. */
+    /** Whether the journal or the directory has an entry for the group. */
     private boolean known;
 
-    /** Members that come back soon are to find what is known of those that left. */
+    /** Whether the longer passivation timeout applies, so that members that return soon find the in-memory state. */
     private boolean staysAwake;
 
     private @Nullable GroupListing announced;
-    /** What the directory was told last, and has not confirmed yet. */
+    /** The last announcement that the directory has not confirmed yet. */
     private @Nullable GroupListing unconfirmed;
 
     private long unconfirmedSinceMillis;
 
-    /** @param passivate asks that the group be told {@link GroupCommand.Stop} */
+    /** @param passivate asks the shard to send {@link GroupCommand.Stop} to the group */
     PersistentGroup(Self self, GroupContext context, String group, Runnable passivate) {
         this.self = self;
         this.context = context;
@@ -99,7 +100,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         return core;
     }
 
-    /** The time comes last: who waits to be heard is alive. */
+    /** Handles deadlines last, so that a member with a queued request does not time out. */
     @Override
     public DecidedWrite<GroupEvent> decide(GroupCore state, List<?> messages) {
         boolean deadline = false;
@@ -121,7 +122,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         return write(needsCurrentState);
     }
 
-    /** The directory is told anew when to ask next. */
+    /** Forces a new announcement, which gives the directory the next sweep time. */
     private void forgetAnnounced() {
         announced = null;
         known = true;
@@ -133,7 +134,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         return DecidedWrite.last(pending.takeEvents(), () -> giveLast(afterwards));
     }
 
-    /** A group that is gone is woken by nobody to say so. */
+    /** Runs the last effects. A deleted group announces its deletion now, because nothing will wake it again. */
     private void giveLast(List<GroupEffect> effects) {
         give(effects);
         if (isGone()) announce(false);
@@ -154,7 +155,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         pending.add(due);
     }
 
-    /** Unless it is asked for something before; Long.MAX_VALUE: while it has members. */
+    /** The time until passivation if no request arrives; Long.MAX_VALUE while the group has members. */
     private long awakeForMillis() {
         if (!core.isIdle()) return Long.MAX_VALUE;
         Duration patience = staysAwake
@@ -212,7 +213,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         long since = now() - context.settings().passivateAfter().toMillis();
         int wakings = context.wakings().woken(group, now(), since);
         staysAwake = wakings > context.settings().wakingsMax();
-        // to recover may have taken longer than that
+        // recovery may have taken longer than the passivation timeout
         checkIdleIn(Math.max(1, awakeForMillis()));
         settle();
     }
@@ -228,13 +229,19 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         return known && isGone();
     }
 
-    /** When it may sleep, so that it is not awake for twice as long as it must; else now and then. */
+    /**
+     * Schedules the idle check for the earliest passivation time, so that the group does not stay active for twice the
+     * timeout; otherwise periodically.
+     */
     private void checkIdleIn(long millis) {
         long longest = context.settings().passivateAfter().toMillis();
         self.checkIdleIn(Duration.ofMillis(millis > 0 ? Math.min(millis, longest) : longest));
     }
 
-    /** @param again also what the directory has confirmed: it may have forgotten what it need not remember */
+    /**
+     * @param again whether an active group repeats a confirmed announcement: the directory does not persist phases and
+     *     may have lost it
+     */
     private void announce(boolean again) {
         GroupListing listing = core.listing();
         boolean confirmed = listing.equals(announced) && (!again || core.isIdle());
@@ -248,16 +255,19 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
                 .accept(group, new Announce(listing, sweepAtMillis(), self.ref().narrow()));
     }
 
-    /** When somebody must look after it at the latest: whose members and coordinator are lost together is asked by nobody. */
+    /**
+     * The latest time for the next sweep. A group that loses its members and its coordinator together gets no other
+     * request.
+     */
     private long sweepAtMillis() {
         long next = core.nextExpiryMillis();
         if (next != Long.MAX_VALUE) return next;
         long latest = now() + context.limits().offsetsRetentionMillis();
-        // the directory writes down what has changed: once a day will do
+        // rounded up to a day, because the directory persists each change
         return latest - latest % DAY_MILLIS + DAY_MILLIS;
     }
 
-    /** Only its name is known, because somebody asked. */
+    /** Whether the group has never existed, and the actor was only started by a request for its name. */
     private boolean neverThere() {
         return isGone() && !known;
     }

@@ -9,7 +9,7 @@ import akkord.protocol.group.StreamsHeartbeatSeen;
 import java.util.Collections;
 import java.util.List;
 
-/** What those hear who wait for an answer of a group when its coordinator ends. */
+/** The replies to pending requests when a group's coordinator stops. */
 final class StopRefusals {
 
     private static final Refusal STOPPED = new Refusal(
@@ -17,7 +17,7 @@ final class StopRefusals {
 
     private StopRefusals() {}
 
-    /** What only reads is not refused: it is asked for with a short patience. */
+    /** Reads get no refusal: their senders use a short timeout. */
     static void refuse(GroupCommand command) {
         if (command instanceof GroupCommand.Join join)
             join.replyTo().tell(GroupReply.Joined.refused(join.request().memberId(), STOPPED));

@@ -3,9 +3,8 @@ package akkord.actors.group;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * How often each group of this node was woken of late. A table of fixed size, by the hashes of names: of two groups that
- * share a place, each may stay awake because of the other, and nothing worse comes of it. The same goes for a count that
- * gets lost between threads.
+ * Counts the recent activations of each group on this node, in a fixed-size table indexed by the hash of the name. A
+ * collision at worst keeps a group active for longer. An update lost between threads is as harmless.
  */
 public final class WakeCounts {
 
@@ -13,14 +12,14 @@ public final class WakeCounts {
     private static final int COUNT_BITS = 8;
     private static final int MOST = (1 << COUNT_BITS) - 1;
 
-    /** The time of the first waking, in milliseconds, and how many there were since. */
+    /** Each entry packs the time of the first activation, in milliseconds, and the count since. */
     private final AtomicLongArray places = new AtomicLongArray(PLACES);
 
     /**
-     * Counts one more.
+     * Counts an activation.
      *
-     * @param since wakings before this time do not count any more
-     * @return how many there were, with this one; 255 at most
+     * @param since the count restarts if its first activation was before this time
+     * @return the count including this activation, at most 255
      */
     int woken(String group, long nowMillis, long since) {
         int hash = group.hashCode();

@@ -16,10 +16,11 @@ import akkord.persistence.journal.ReplicatedJournal;
 import com.typesafe.config.ConfigFactory;
 
 /**
- * What the journal keeps of one persistent actor: its latest snapshot and the events since, and nothing once what it stands for has
- * ended. Akka's own retention counts events only, keeps as many before a snapshot as after it, and knows no end.
+ * Trims the journal of one persistent actor to its latest snapshot and the events since, and deletes everything once
+ * the entity has ended. Akka's own retention only counts events, keeps as many before a snapshot as after it, and never
+ * deletes an entity.
  *
- * <p>Belongs to its actor. What it deletes is old by then, so that it does no harm if an answer is lost or comes late.
+ * <p>Used only by its actor. It deletes only obsolete data, so a lost or late reply does no harm.
  */
 public final class Retention {
 
@@ -32,7 +33,7 @@ public final class Retention {
     private boolean underWay;
     private long endedAt;
 
-    /** @param eventsMax between two snapshots */
+    /** @param eventsMax the maximum number of events between two snapshots */
     public Retention(ActorContext<?> actor, PersistenceId id, int eventsMax) {
         this.actor = actor;
         this.id = id;
@@ -40,19 +41,22 @@ public final class Retention {
         this.eventBytesMin = actor.getSystem().settings().config().getBytes("akkord.retention.event-bytes-min");
     }
 
-    /** For {@code shouldSnapshot}: after so many events, or when they take more than the snapshot before them. */
+    /**
+     * For {@code shouldSnapshot}: true every {@code eventsMax} events, or when the events are larger than the last
+     * snapshot.
+     */
     public boolean isSnapshotDue(long sequenceNr) {
         if (sequenceNr % eventsMax != 0 && (underWay || !outweighSnapshot())) return false;
         underWay = true;
         return true;
     }
 
-    /** Known of our own journal only. */
+    /** Only the built-in journal reports these sizes. */
     private boolean outweighSnapshot() {
         return ReplicatedJournal.get(actor.getSystem()).eventsOutweighSnapshot(id.id(), eventBytesMin);
     }
 
-    /** To be told all that Akka Persistence tells the actor. */
+    /** Must be called with every signal of Akka Persistence. */
     public void onSignal(EventSourcedSignal signal) {
         if (signal instanceof SnapshotCompleted completed)
             deleteEvents(completed.metadata().sequenceNr());
@@ -64,9 +68,9 @@ public final class Retention {
     }
 
     /**
-     * Nothing of it is to be left: who comes back under the id begins anew.
+     * Deletes all events and snapshots. An entity that reuses the id starts empty.
      *
-     * @param sequenceNr of the last event, after which there was nothing
+     * @param sequenceNr of the event that ended the entity
      */
     public void ended(long sequenceNr) {
         if (sequenceNr == endedAt) return;
@@ -74,7 +78,7 @@ public final class Retention {
         deleteEvents(sequenceNr);
     }
 
-    /** The answer comes as a signal. */
+    /** The journal's reply arrives at {@link #onSignal}. */
     private void deleteEvents(long to) {
         akka.actor.ActorRef self = Adapter.toClassic(actor.getSelf());
         Persistence.get(actor.getSystem())
@@ -82,7 +86,10 @@ public final class Retention {
                 .tell(new JournalProtocol.DeleteMessagesTo(id.id(), to, self), self);
     }
 
-    /** After the events: those without the snapshot that they go on from could not be replayed, and the journal knows the reverse. */
+    /**
+     * Runs after the events are deleted: events cannot be replayed without their preceding snapshot, whereas the
+     * journal copes with a leftover snapshot.
+     */
     private void deleteSnapshots(long to) {
         akka.actor.ActorRef self = Adapter.toClassic(actor.getSelf());
         Persistence.get(actor.getSystem())

@@ -1,3 +1,3 @@
-/** How much the journal keeps of the persistent actors of all packages here. Knows Akka Persistence and none of them. */
+/** Snapshots and journal cleanup for all persistent actors. Depends on Akka Persistence, and on none of the actors. */
 @org.jspecify.annotations.NullMarked
 package akkord.actors.retention;

@@ -25,9 +25,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members by the classic protocol in a group of the consumer protocol. JoinGroup says what a member reads and is a step
- * towards its target, answered at once; SyncGroup says what it may read; a heartbeat that finds another step to be made
- * answers REBALANCE_IN_PROGRESS, and the member joins again. A generation is the member's epoch, and nobody leads.
+ * Serves classic-protocol members in a group that uses the consumer protocol. JoinGroup reports the owned partitions,
+ * makes one reconciliation step and is answered at once. SyncGroup returns the assignment. A heartbeat gets
+ * REBALANCE_IN_PROGRESS when another step is due, so that the member rejoins. The generation is the member epoch, and
+ * there is no leader.
  */
 final class ClassicMembers {
 
@@ -45,8 +46,8 @@ final class ClassicMembers {
     private final Reconciliation reconciliation;
 
     /**
-     * @param classic of the group when all its members are classic ones
-     * @param memberIds makes an id that nobody has had, which begins with the given text
+     * @param classic handles the join if the group is downgraded to the classic protocol
+     * @param memberIds creates a unique member id with the given prefix
      */
     ClassicMembers(
             GroupState state,
@@ -112,13 +113,16 @@ final class ClassicMembers {
             boolean crowded = state.roster().expected() >= limits.expectedMax();
             return crowded ? GroupRefusals.crowded(limits.expectedMax()) : null;
         }
-        // one that was a member, and was removed, may still read what others have by now: it is to drop all of it
+        // a removed member may still read partitions that have been reassigned; the refusal makes it drop them all
         return state.roster().expects(join.memberId())
                 ? null
                 : members.identityProblem(join.memberId(), join.instanceId());
     }
 
-    /** It must be a consumer's, and have a protocol in common with the others: they may be by themselves again. */
+    /**
+     * The join must be a consumer's and share a protocol with the other classic members, because the group may be
+     * downgraded.
+     */
     private boolean fits(GroupRequest.Join join) {
         if (!join.protocolType().equals(ConsumerBytes.PROTOCOL_TYPE)
                 || join.protocols().isEmpty()
@@ -136,7 +140,11 @@ final class ClassicMembers {
         return true;
     }
 
-    /** The member as it says it is. @return whether the group is to be shared out anew for it */
+    /**
+     * Stores the member as the request describes it.
+     *
+     * @return whether a new target assignment is needed
+     */
     private boolean keep(@Nullable ConsumerMember known, String id, GroupRequest.Join join) {
         MemberProfile profile = MemberProfile.ofClassic(
                 join.clientId(),
@@ -161,7 +169,7 @@ final class ClassicMembers {
         liveness.heard(id, now, join.sessionTimeoutMillis());
     }
 
-    /** @param other whether it is new, or wants something else */
+    /** @param other whether the member is new or has changed its subscription */
     private void settle(GroupRequest.Join join, boolean other, Consumer<GroupReply.Joined> to, long now) {
         ConsumerMember said = member(join.memberId());
         if (migration.downgradeIfDue(List.of("no member uses the consumer protocol any more"), now)) {
@@ -191,7 +199,9 @@ final class ClassicMembers {
         timeline.endIfSettled(now);
     }
 
-    /** What it owns when it joins is all that it reads until it hears from SyncGroup. */
+    /**
+     * One reconciliation step. Until SyncGroup, the member reads only the partitions that its join reports as owned.
+     */
     private ConsumerMember step(ConsumerMember before, GroupRequest.Join join, long now) {
         Set<TopicIdPartition> owned =
                 TopicIds.of(ConsumerBytes.owned(join.protocols().get(0).metadata()), metadata.get());
@@ -233,7 +243,7 @@ final class ClassicMembers {
                 || (sync.protocol() != null && !sync.protocol().equals(part.protocol()));
     }
 
-    /** One that is still to give something up does that first. */
+    /** A member with partitions to revoke does not count as behind: it revokes them first. */
     private boolean isBehind(ConsumerMember member) {
         return member.epoch() < state.generation() && member.revoking().isEmpty();
     }
@@ -253,7 +263,7 @@ final class ClassicMembers {
         out.answer(to, new GroupReply.HeartbeatSeen(why));
     }
 
-    /** There is a step to be made, or all that it still lacks has become free. */
+    /** True if a reconciliation step is due, or all partitions that the member still lacks have become free. */
     private boolean mustJoinAgain(ConsumerMember member) {
         if (member.epoch() < state.generation() || !member.revoking().isEmpty()) return true;
         Set<TopicIdPartition> lacks =

@@ -1,9 +1,9 @@
 package akkord.actors.group.core;
 
 /**
- * What it means for a member that its client has closed the connection on which it was heard of.
+ * How a closed connection affects the sessions of the members that used it.
  *
- * @param count whether it means anything; else sessions are as long as ever
- * @param graceMillisMin the least time such a member has to be heard of again
+ * @param count whether a closed connection shortens sessions at all
+ * @param graceMillisMin the minimum time that such a member has to send another request
  */
 public record ClosedConnectionLimits(boolean count, long graceMillisMin) {}

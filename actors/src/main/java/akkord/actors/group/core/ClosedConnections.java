@@ -9,13 +9,13 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members whose connections their clients have closed, as the system does for a process that was killed. That is no proof:
- * a client that lives may connect anew. So such a member has the time of two heartbeats to be heard of, on whatever
- * connection, and then its session is over. Since it has that long from when this is told, it does not matter on which
- * connection it was heard of last, nor how late or how often it is told: one that lives beats within that time.
+ * Shortens the sessions of members whose client has closed its connection, as the operating system does for a killed
+ * process. A live client may reconnect, so the member gets two heartbeat intervals to send a request on any connection.
+ * That period starts at the notification, so late or duplicate notifications, or those about an older connection, are
+ * harmless: a live member sends a heartbeat in time.
  *
- * <p>How long two heartbeats take is known only of members that this coordinator has heard itself: when it moves to
- * another node, clients close their connections to the former one, and have a whole session to find it.
+ * <p>The heartbeat interval is known only for members that this coordinator has served itself. When the coordinator
+ * moves, clients close their connections to the old node and have a full session timeout to find the new one.
  */
 final class ClosedConnections {
 
@@ -31,7 +31,7 @@ final class ClosedConnections {
         this.rebalance = rebalance;
     }
 
-    /** @param consumers where there are, or were, members by the consumer protocol */
+    /** @param consumers null if the group has not used the consumer protocol */
     void closed(
             Collection<String> memberIds,
             @Nullable ConsumerProtocol consumers,
@@ -67,7 +67,10 @@ final class ClosedConnections {
                 : Math.max(limits.graceMillisMin(), HEARTBEATS * heartbeatMillis.getAsLong());
     }
 
-    /** Not a static one, which is to restart unnoticed, nor while clients may not beat, since they join or wait. */
+    /**
+     * The session is not shortened for a static member, which may restart without a rebalance, nor during a join or
+     * sync, when clients may send no heartbeats.
+     */
     private boolean mayBeHastened(Member member) {
         return !member.isStatic()
                 && state.phase() == GroupPhase.STABLE
@@ -76,7 +79,7 @@ final class ClosedConnections {
                 && !rebalance.awaitsSync(member);
     }
 
-    /** One by the consumer protocol beats also while it gives something up. */
+    /** A consumer-protocol member keeps sending heartbeats while it revokes partitions; a classic member may not. */
     private static boolean mayBeHastened(ConsumerMember member, Liveness liveness) {
         return member.instanceId() == null && (member.classic() == null || !liveness.mustGiveUp(member.id()));
     }

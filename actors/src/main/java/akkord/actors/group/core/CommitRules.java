@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whose commits count: those of members as they are now, and from outside of the group what nobody in it can contradict. */
+/**
+ * Validates offset commits. Members must be in their current generation or epoch; non-members may commit only to an
+ * empty group.
+ */
 final class CommitRules {
 
     private static final long NOT_SAID = -1;
@@ -45,13 +48,13 @@ final class CommitRules {
     }
 
     /**
-     * What of a commit counts.
+     * The accepted offsets and the errors of a commit.
      *
-     * @param refusals by the place of the offset in the request; null where it is one of {@code kept}
+     * @param refusals in the order of the request; null for an offset in {@code kept}
      */
     record Checked(List<CommittedOffset> kept, List<@Nullable Refusal> refusals) {}
 
-    /** What is wrong with one offset. */
+    /** Validates one offset; null means valid. */
     @FunctionalInterface
     private interface Check {
         @Nullable
@@ -63,8 +66,8 @@ final class CommitRules {
     }
 
     /**
-     * Producers may leave unsaid whose offsets they commit, and Kafka's did before 2.5: who fences them is the coordinator of their
-     * transactions. Members may commit so while the group shares out anew, since their clients could not go on otherwise.
+     * A producer may omit the member, as Kafka's did before 2.5; it is then fenced by its transaction coordinator
+     * alone. Transactional commits are accepted during a rebalance, because the clients could not continue otherwise.
      */
     Checked checkInTransaction(CommitOffsets commit, long now) {
         boolean unsaid = isFromOutside(commit)
@@ -113,7 +116,7 @@ final class CommitRules {
         return why == null ? this::noteProblem : all(why);
     }
 
-    /** Null: it is a classic group, whose members must say who they are. */
+    /** The check for empty and non-classic groups; null for a classic group, where the caller validates the member. */
     private @Nullable Check ofAnyType(CommitOffsets commit) {
         if (state.type() == GroupType.SHARE) return all(GroupRefusals.notOfConsumers());
         if (isFromOutside(commit) && state.phase() == GroupPhase.EMPTY) return this::noteProblem;

@@ -8,13 +8,14 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a group has come in a partition.
+ * A group's committed offset in one partition.
  *
- * @param topicId of the topic that was meant, in case another one gets its name; ZERO: not known
- * @param leaderEpoch of the record before {@code offset}; -1: not known
- * @param metadata the member's own note
- * @param expiresMillis when it is to be forgotten, where the client said so; -1: as the group's settings say
- * @param topicSeenVersion the version of a metadata image that had the topic; 0 if the coordinator had none, or was an older build
+ * @param topicId tells the topic from a later one with the same name; ZERO if unknown
+ * @param leaderEpoch of the record before {@code offset}; -1 if unknown
+ * @param metadata the client's metadata string
+ * @param expiresMillis the expiry time that the client requested; -1 to use the group's settings
+ * @param topicSeenVersion the version of a metadata image that had the topic; 0 if the coordinator had none, or was an
+ *     older build
  * @param number of the request that committed it; null if that had none
  */
 public record CommittedOffset(

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one request of the consumer protocol: a member joins, says what it wants and reads, and hears what it may read.
- * Every heartbeat brings its sender, and nobody else, one step nearer to its target.
+ * Handles ConsumerGroupHeartbeat: a member joins, reports its subscription and owned partitions, and receives its
+ * assignment. Each heartbeat moves only its sender one step towards its target assignment.
  */
 final class ConsumerHeartbeats {
 
@@ -84,7 +84,7 @@ final class ConsumerHeartbeats {
         return state.consumers().isEmpty() && state.phase() != GroupPhase.EMPTY;
     }
 
-    /** One that knows an epoch has been a member before the others were by themselves: it joins again. */
+    /** A sender with a member epoch was a member before the group was downgraded, and must rejoin. */
     private @Nullable Refusal migrationProblem(ConsumerHeartbeat beat) {
         if (state.roster().isEmpty()) return GroupRefusals.notYetEmpty();
         Refusal why = migration.upgradeProblem();
@@ -124,7 +124,7 @@ final class ConsumerHeartbeats {
         serve(beat, true, to, now);
     }
 
-    /** Another process of a static member: it goes on with what the former one had, and nobody else notices. */
+    /** A new process of a static member takes over the assignment of the old one, without a rebalance. */
     private void replace(ConsumerMember former, ConsumerHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
         ConsumerMember by = former.replacedBy(beat.memberId());
         liveness.forget(former.id());
@@ -155,10 +155,13 @@ final class ConsumerHeartbeats {
         serve(beat, saysAll(beat) || beat.memberEpoch() != member.epoch(), to, now);
     }
 
-    /** Whoever has not heard the last answer may repeat itself, if it has not got more meanwhile than it may have. */
+    /**
+     * A member that missed the last response may send its previous epoch, if it owns only partitions that are still
+     * assigned to it.
+     */
     private static @Nullable Refusal epochProblem(ConsumerMember member, ConsumerHeartbeat beat) {
         if (beat.memberEpoch() == member.epoch()) return null;
-        // what arrives of a process after its farewell does not bring it back
+        // a late heartbeat of a process that has left must not bring the member back
         boolean missedOne = !member.away()
                 && beat.memberEpoch() == member.previousEpoch()
                 && beat.owned() != null
@@ -166,7 +169,9 @@ final class ConsumerHeartbeats {
         return missedOne ? null : MemberRefusals.fencedEpoch(beat.memberEpoch(), member.epoch());
     }
 
-    /** It repeats everything, since it does not know what has arrived. */
+    /**
+     * Whether the request is a full one, which a client sends when it does not know what the coordinator has received.
+     */
     private static boolean saysAll(ConsumerHeartbeat beat) {
         return beat.rebalanceTimeoutMillis() != UNSAID
                 && (beat.topics() != null || beat.regex() != null)
@@ -176,7 +181,8 @@ final class ConsumerHeartbeats {
     private Reconciliation.Report report(ConsumerHeartbeat beat) {
         String id = beat.memberId();
         if (beat.memberEpoch() == ConsumerHeartbeat.JOINS) return Reconciliation.Report.allThereIs(Set.of());
-        // Kafka's client says once what it reads when it has done as it was told, and is silent while it is about it
+        // Kafka's client reports its owned partitions once, after it has applied an assignment, and omits them until
+        // then
         boolean heard = !saysAll(beat);
         boolean speaks = beat.owned() != null;
         return new Reconciliation.Report(
@@ -188,7 +194,7 @@ final class ConsumerHeartbeats {
     }
 
     private void hear(ConsumerHeartbeat beat, long now) {
-        // whatever it has read before, it reads nothing now
+        // a joining member owns no partitions
         if (beat.memberEpoch() == ConsumerHeartbeat.JOINS) liveness.forget(beat.memberId());
         liveness.heard(beat.memberId(), now, limits.get().sessionTimeoutMillis());
         if (beat.owned() != null) liveness.reads(beat.memberId(), TopicIdPartitions.each(beat.owned()));
@@ -200,7 +206,11 @@ final class ConsumerHeartbeats {
         else targets.renew(List.of("member " + ConsumerTimeline.name(said) + " subscribes to other topics"), now);
     }
 
-    /** One step, and the answer. @param tellAll whether it must hear what it has even if nothing has changed */
+    /**
+     * Makes one reconciliation step and sends the response.
+     *
+     * @param tellAll whether to send the assignment even if it is unchanged
+     */
     private void serve(ConsumerHeartbeat beat, boolean tellAll, Consumer<ConsumerHeartbeatSeen> to, long now) {
         String id = beat.memberId();
         ConsumerMember before = Objects.requireNonNull(state.consumers().find(id), "a member is served");
@@ -222,7 +232,7 @@ final class ConsumerHeartbeats {
         timeline.endIfSettled(now);
     }
 
-    /** What it is to give up has its time; what it has given up has not. */
+    /** Starts the timeout for pending revocations and clears it for completed ones. */
     private void time(ConsumerMember before, ConsumerMember after, long now) {
         Set<TopicIdPartition> givenUp = TopicIdPartitions.each(before.revoking());
         givenUp.removeAll(TopicIdPartitions.each(after.revoking()));

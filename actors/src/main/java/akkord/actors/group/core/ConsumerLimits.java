@@ -7,17 +7,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The same for members by the consumer protocol.
+ * Limits for members that use the consumer protocol.
  *
- * @param heartbeatMillis what members are told to say something within, at most
- * @param heartbeatPerMemberMillis the same for each member there is: fewer come more often, since one hears only when it
- *     comes what another one has left to it
- * @param unsettledHeartbeatMillis the same while a member is to get something that another one still has; nobody is told
- *     to come more often
- * @param assignmentPerMemberMillis how long after partitions were shared out newcomers may wait for the next time, for each
- *     member there is: those who come together then get theirs together
- * @param assignors names, the one that is taken when nobody asks for another first
- * @param migration which way a group with members may move between the protocols
+ * @param heartbeatMillis the maximum heartbeat interval
+ * @param heartbeatPerMemberMillis the heartbeat interval per member in the group. Small groups beat more often, because
+ *     a member learns of released partitions only from a heartbeat
+ * @param unsettledHeartbeatMillis the interval while a member waits for a partition that another still owns; also the
+ *     minimum interval
+ * @param assignmentPerMemberMillis the delay, per member in the group, between an assignment and the next one for new
+ *     members, so that members that join together share one assignment
+ * @param assignors the names of the enabled assignors, the default first
+ * @param migration the directions in which a non-empty group may change its protocol
  */
 public record ConsumerLimits(
         int sessionTimeoutMillis,
@@ -29,10 +29,10 @@ public record ConsumerLimits(
         List<String> assignors,
         MigrationPolicy migration) {
 
-    /** The longest that newcomers wait. */
+    /** The maximum delay of a new member's assignment. */
     private static final int ASSIGNMENT_MILLIS_MAX = 1_000;
 
-    /** With members that may come by either protocol, and newcomers that need not wait. */
+    /** Limits with bidirectional migration and no assignment delay. */
     public ConsumerLimits(
             int sessionTimeoutMillis,
             int heartbeatMillis,
@@ -51,19 +51,23 @@ public record ConsumerLimits(
                 MigrationPolicy.BIDIRECTIONAL);
     }
 
-    /** When a member is to come back. @param settled whether it has all that it is to have */
+    /**
+     * The heartbeat interval for a member.
+     *
+     * @param settled whether the member has reached its target assignment
+     */
     int heartbeatMillis(boolean settled, int members) {
         if (!settled) return unsettledHeartbeatMillis;
         long shared = Math.max(unsettledHeartbeatMillis, (long) heartbeatPerMemberMillis * members);
         return (int) Math.min(heartbeatMillis, shared);
     }
 
-    /** How far apart partitions are shared out if nothing but newcomers asks for it. */
+    /** The minimum interval between assignments that are caused only by new members. */
     int assignmentMillis(int members) {
         return (int) Math.min(ASSIGNMENT_MILLIS_MAX, (long) assignmentPerMemberMillis * members);
     }
 
-    /** With what the group has set for itself. */
+    /** Applies the group's own settings. */
     ConsumerLimits with(GroupConfig group) {
         if (group.own().isEmpty()) return this;
         int heartbeat = group.integer("consumer.heartbeat.interval.ms");

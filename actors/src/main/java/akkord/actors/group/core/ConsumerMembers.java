@@ -20,7 +20,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Who of the members by the consumer protocol is still one: they leave, fall silent, or hold on for too long. */
+/**
+ * Removes members of a consumer-protocol group when they leave, their session expires, or they do not revoke partitions
+ * in time.
+ */
 final class ConsumerMembers {
 
     private final GroupState state;
@@ -62,7 +65,7 @@ final class ConsumerMembers {
         state.consumers().all().forEach(member -> heard(member, now));
     }
 
-    /** Its session lasts from now on: as long as it has asked for, or as the group's settings say. */
+    /** Restarts the session, with a classic member's own timeout or else the group's. */
     void heard(ConsumerMember member, long now) {
         ClassicPart classic = member.classic();
         liveness.heard(
@@ -71,7 +74,7 @@ final class ConsumerMembers {
                 classic == null ? limits.get().sessionTimeoutMillis() : classic.sessionTimeoutMillis());
     }
 
-    /** Whoever it is must be who it says. */
+    /** Checks that the member exists and that its instance id belongs to its member id. */
     @Nullable
     Refusal identityProblem(String memberId, @Nullable String instanceId) {
         ConsumerGroup group = state.consumers();
@@ -80,7 +83,7 @@ final class ConsumerMembers {
         return member.id().equals(memberId) ? null : MemberRefusals.fenced(instanceId);
     }
 
-    /** Of a commit of one partition. */
+    /** Validates the commit of one partition. */
     @Nullable
     Refusal commitProblem(GroupRequest.CommitOffsets commit, TopicIdPartition partition) {
         ConsumerMember member = state.consumers().find(commit.memberId());
@@ -91,7 +94,7 @@ final class ConsumerMembers {
                 : epochProblem(commit.memberId(), commit.generation());
     }
 
-    /** Of a question for what was committed. */
+    /** Validates the member epoch of an offset fetch or commit. */
     @Nullable
     Refusal epochProblem(String memberId, int epoch) {
         ConsumerMember member = state.consumers().find(memberId);
@@ -119,7 +122,7 @@ final class ConsumerMembers {
         out.answer(to, new ConsumerHeartbeatSeen(null, last.memberId(), last.memberEpoch(), 0, null));
     }
 
-    /** Its place is kept for as long as a session lasts. */
+    /** A static member leaves temporarily, and keeps its assignment for one session timeout. */
     private void leaveForNow(ConsumerMember member, long now) {
         out.emit(new ConsumerMemberKept(member.awayForNow()));
         liveness.forget(member.id());
@@ -128,7 +131,11 @@ final class ConsumerMembers {
         timeline.endIfSettled(now);
     }
 
-    /** What members have left is shared by the others, unless these are by themselves now. @param reasons in words */
+    /**
+     * Reassigns the partitions of removed members, or downgrades the group if only classic members remain.
+     *
+     * @param reasons for the cluster log
+     */
     private void goOn(List<String> reasons, long now) {
         if (reasons.isEmpty() || migration.downgradeIfDue(reasons, now)) return;
         targets.renew(reasons, now);
@@ -141,7 +148,7 @@ final class ConsumerMembers {
         out.emit(new ConsumerMemberRemoved(member.id(), now));
     }
 
-    /** Classic members leave so, and an operator removes others. */
+    /** Handles LeaveGroup, by which classic members leave and operators remove members. */
     void leave(GroupRequest.Leave leave, Consumer<GroupReply.Left> to, long now) {
         List<GroupReply.LeaverResult> results = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
@@ -165,7 +172,7 @@ final class ConsumerMembers {
         return null;
     }
 
-    /** Those whose sessions have ended, or who do not give up what they were told to, are members no more. */
+    /** Removes members whose session has expired or that have not revoked their partitions in time. */
     void timePassed(long now) {
         List<String> reasons = new ArrayList<>();
         for (ConsumerMember member : state.consumers().list()) {

@@ -6,7 +6,7 @@ import akkord.protocol.metadata.MetadataImage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What a group needs that has, or has had, members by the consumer protocol; made when it is first needed. */
+/** The components for the consumer protocol, created when a group first needs them. */
 final class ConsumerProtocol {
 
     final Liveness liveness = new Liveness();

@@ -21,7 +21,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Decides who is to have what, whenever members, their wishes or the topics have changed. Each time is an epoch. */
+/**
+ * Computes the target assignment whenever members, subscriptions or topics change. Each target starts a new group
+ * epoch.
+ */
 final class ConsumerTargets {
 
     private static final int TOPICS_TOLD_MAX = 5;
@@ -34,10 +37,10 @@ final class ConsumerTargets {
     private final Supplier<MetadataImage> metadata;
     private final WantedTopics topics = new WantedTopics();
 
-    /** When partitions were shared out last by this coordinator. */
+    /** When this coordinator last computed a target assignment. */
     private long aimedAtMillis = NEVER;
 
-    /** When those who have just joined get theirs; NEVER: nobody waits. */
+    /** When the delayed assignment for new members is due; NEVER if none is pending. */
     private long newcomersDueMillis = NEVER;
 
     ConsumerTargets(
@@ -54,9 +57,9 @@ final class ConsumerTargets {
     }
 
     /**
-     * A member has come. It waits a little if others have just got theirs: of n members that come one after the other each
-     * would move partitions of all those before it, which then have to give them up one heartbeat after the other. Not in a
-     * group with members by the classic protocol, who wait for their generation.
+     * A member has joined. Its assignment is delayed briefly after a recent one: otherwise each of n members that join
+     * in a row would move partitions of all earlier ones, which revoke them one heartbeat at a time. There is no delay
+     * in a group with classic members, which wait for their generation.
      */
     void joined(String reason, long nowMillis) {
         int members = state.consumers().size();
@@ -74,7 +77,7 @@ final class ConsumerTargets {
         return state.consumers().all().stream().anyMatch(member -> member.classic() != null);
     }
 
-    /** After a restart of the coordinator: whether somebody waits who has no place in the target. */
+    /** After a restart of the coordinator, schedules an assignment if a member is missing from the target. */
     void recovered(long nowMillis) {
         ConsumerTarget target = state.consumers().target();
         boolean waiting = state.consumers().all().stream()
@@ -82,11 +85,11 @@ final class ConsumerTargets {
         if (waiting) newcomersDueMillis = nowMillis;
     }
 
-    /** Newcomers have waited long enough. */
+    /** Computes the delayed assignment if it is due. */
     void timePassed(long nowMillis) {
         if (newcomersDueMillis > nowMillis) return;
         newcomersDueMillis = NEVER;
-        // the last one may have left, and the others be by themselves
+        // the group may have become empty or been downgraded
         if (state.consumers().isEmpty()) return;
         renew(List.of(), nowMillis);
         timeline.endIfSettled(nowMillis);
@@ -97,7 +100,11 @@ final class ConsumerTargets {
         return newcomersDueMillis;
     }
 
-    /** Members are not who they were, or want something else. @param reasons none: they are known */
+    /**
+     * Computes a new target after a change of members or subscriptions.
+     *
+     * @param reasons empty if they have been logged already
+     */
     void renew(List<String> reasons, long nowMillis) {
         reasons.forEach(reason -> timeline.begin(reason, nowMillis));
         MetadataImage image = metadata.get();
@@ -105,7 +112,7 @@ final class ConsumerTargets {
         setTarget(image, wanted(image), nowMillis);
     }
 
-    /** Looks whether topics are what they were, unless that was looked at already; decides if nobody has decided yet. */
+    /** Computes a new target if there is none yet, or if a new metadata image changes the subscribed topics. */
     void review(long nowMillis) {
         if (state.consumers().target().assignor().isEmpty()) {
             renew(List.of("the group has members of the consumer protocol"), nowMillis);
@@ -126,7 +133,10 @@ final class ConsumerTargets {
         return topics.of(profiles(), state.consumers().target(), image);
     }
 
-    /** Others may still see the topic, so that the group as a whole wants the same as before. */
+    /**
+     * Whether a member has lost access to a topic in its target. The group's topics do not show this while other
+     * members still have access.
+     */
     private boolean hasLostRights(MetadataImage image, SortedMap<String, SubscribedTopic> wanted) {
         for (ConsumerMember member : state.consumers().all()) {
             if (member.profile().subject() == null) continue;
@@ -176,7 +186,7 @@ final class ConsumerTargets {
         return WantedTopics.task(members, wanted, Racks.of(racks, wanted.values(), image));
     }
 
-    /** The one most members ask for; of several, and if nobody asks, the one that stands first in the settings. */
+    /** The assignor that most members request. In a tie, or without requests, the first in the settings wins. */
     private Assignor favourite() {
         Map<String, Long> votes = state.consumers().all().stream()
                 .map(member -> String.valueOf(member.profile().assignor()))

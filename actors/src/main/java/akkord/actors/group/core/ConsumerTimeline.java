@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The rebalances of members by the consumer protocol: one lasts from a new target until everybody has reached it. */
+/**
+ * Tracks the rebalances of a consumer-protocol group. A rebalance lasts from a new target until all members have
+ * reached it.
+ */
 final class ConsumerTimeline {
 
     private final GroupState state;
@@ -30,11 +33,10 @@ final class ConsumerTimeline {
         timeline.begin(reason, nowMillis);
     }
 
-    /** There is a new target. */
     void targetChanged() {
         names.learn(state.consumers().target());
         timeline.owned(owners());
-        // what is being given up is told by its name, too
+        // partitions that are being revoked still need their topic names
         if (state.consumers().settled()) names.keepOnly(state.consumers().target());
     }
 
@@ -43,7 +45,7 @@ final class ConsumerTimeline {
         timeline.recovered(owners());
     }
 
-    /** Of the topics that members have, or are to have. */
+    /** The names of the topics in current and target assignments. */
     Map<TopicId, String> names() {
         return names.known();
     }
@@ -61,12 +63,12 @@ final class ConsumerTimeline {
         timeline.paused(names.named(TopicIdPartitions.each(member.held())), sinceMillis);
     }
 
-    /** A static member is back, with what it had. */
+    /** A static member has returned to its assignment. */
     void returned(ConsumerMember member, long nowMillis) {
         timeline.given(names.named(TopicIdPartitions.each(member.assigned())), nowMillis);
     }
 
-    /** A member has given something up, or was given something. */
+    /** Records the partitions that a member has revoked or gained. */
     void moved(ConsumerMember before, ConsumerMember after, long nowMillis) {
         Set<TopicIdPartition> lost = TopicIdPartitions.each(before.held());
         lost.removeAll(TopicIdPartitions.each(after.held()));

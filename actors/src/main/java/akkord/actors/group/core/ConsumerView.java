@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Members by the consumer protocol, as others are told of them. */
+/** Describes the members of a consumer-protocol group. */
 final class ConsumerView {
 
     private final GroupState state;
@@ -52,7 +52,7 @@ final class ConsumerView {
                 member.classic() != null);
     }
 
-    /** In the terms of the classic protocol. */
+    /** The members in the format of the classic protocol. */
     List<DescribedMember> members() {
         Map<TopicId, String> names = state.consumers().target().topics().stream()
                 .collect(Collectors.toMap(SubscribedTopic::id, SubscribedTopic::name));
@@ -67,7 +67,7 @@ final class ConsumerView {
                 .toList();
     }
 
-    /** The same, of partitions whose topics have names. */
+    /** Encodes a classic assignment, omitting topics whose name is unknown. */
     static byte[] assignment(List<TopicIdPartitions> partitions, Map<TopicId, String> names) {
         return ConsumerBytes.assignment(TopicIdPartitions.each(partitions).stream()
                 .filter(each -> names.containsKey(each.topic()))
@@ -75,7 +75,7 @@ final class ConsumerView {
                 .toList());
     }
 
-    /** Every topic that somebody reads, or would if it were there. */
+    /** All subscribed topics, including those that do not exist. */
     Set<String> topics() {
         Set<String> topics = new HashSet<>();
         state.consumers().all().forEach(member -> topics.addAll(member.profile().topics()));

@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group. Each method takes the time, which must not go back, and gives what is to be done; the core has changed by
- * then. One thread at a time.
+ * The state machine of one group. Each method updates the state and returns the effects to run. The time passed in must
+ * not decrease. Not thread-safe.
  */
 public final class GroupCore {
 
@@ -49,7 +49,7 @@ public final class GroupCore {
     private final Supplier<ShareProtocol> makeShares;
     private final Supplier<StreamsCoordination> makeStreams;
 
-    /** Null while nobody needs it: of ten thousand groups most have no members. */
+    /** Created lazily, because most of ten thousand groups have no members. */
     private @Nullable ConsumerProtocol consumers;
 
     private @Nullable ShareProtocol shares;
@@ -57,9 +57,9 @@ public final class GroupCore {
     private @Nullable StreamsCoordination streams;
 
     /**
-     * @param memberIds makes an id that nobody has had, which begins with the given text
-     * @param metadata what is known of the cluster now
-     * @param configs what groups have set for themselves, which may change at any time
+     * @param memberIds creates a unique member id with the given prefix
+     * @param metadata the current cluster metadata
+     * @param configs the per-group settings, which may change at any time
      */
     public GroupCore(
             String group,
@@ -109,7 +109,7 @@ public final class GroupCore {
         return made;
     }
 
-    /** What the journal has, oldest first, on a new core. */
+    /** Applies a persisted event to a new core, oldest first. */
     public void replay(GroupEvent event) {
         state.apply(event);
     }
@@ -118,7 +118,7 @@ public final class GroupCore {
         state.load(snapshot);
     }
 
-    /** After the last event of the journal: members have a session's time to be heard of. */
+    /** Called after the last persisted event. Starts a full session for every member. */
     public void recovered(long nowMillis) {
         state.roster().all().forEach(member -> member.heard(nowMillis));
         if (!state.shares().isEmpty()) shares().heartbeats.recovered(nowMillis);
@@ -127,7 +127,7 @@ public final class GroupCore {
         else consumers().members.recovered(nowMillis);
     }
 
-    /** For long nobody could be heard of, though they may have asked: members have a session's time from now on. */
+    /** Restarts the members' sessions after the coordinator was blocked and could not handle their heartbeats. */
     public void heldUp(long nowMillis) {
         for (Member member : state.roster().all()) if (!member.isNew()) member.heard(nowMillis);
         if (consumers != null) consumers.members.heardAll(nowMillis);
@@ -229,12 +229,16 @@ public final class GroupCore {
         return out.drain();
     }
 
-    /** What has come of topics that were to be made. @param refused why not, by name */
+    /**
+     * Reports the result of {@link GroupEffect.MakeTopics}.
+     *
+     * @param refused the errors, by topic name
+     */
     public void topicsMade(Map<String, String> refused) {
         streams().topicsRefused(refused);
     }
 
-    /** Connections on which these were heard of were closed by their clients. Some may be members no more. */
+    /** The clients of these members have closed their connections. Some ids may no longer be members. */
     public List<GroupEffect> connectionClosed(Collection<String> memberIds, long nowMillis) {
         closedConnections.closed(memberIds, consumers, shares, streams, nowMillis);
         return out.drain();
@@ -309,7 +313,7 @@ public final class GroupCore {
                 .toList();
     }
 
-    /** Ends what has taken too long. */
+    /** Handles expired sessions and rebalance timeouts. */
     public List<GroupEffect> timePassed(long nowMillis) {
         membership.timePassed(nowMillis);
         rebalance.timePassed(nowMillis);
@@ -319,7 +323,7 @@ public final class GroupCore {
         return out.drain();
     }
 
-    /** Forgets offsets that have come of age, and what is kept of topics that are no more. */
+    /** Removes expired offsets and the state of deleted topics. */
     public List<GroupEffect> sweep(long nowMillis) {
         offsets.removeOfDeletedTopics(metadata.get(), nowMillis);
         offsets.sweep(nowMillis);
@@ -336,17 +340,19 @@ public final class GroupCore {
         return Math.min(Math.min(classic, ofStreams), Math.min(ofConsumers, ofSharers));
     }
 
-    /** When {@link #sweep} may find something, if nothing happens until then; Long.MAX_VALUE: never. */
+    /**
+     * The next time at which {@link #sweep} may remove something, unless the group changes; Long.MAX_VALUE for never.
+     */
     public long nextExpiryMillis() {
         return offsets.nextExpiryMillis();
     }
 
-    /** Whether nobody is or may become a member soon, and nobody waits for a coordinator of transactions. */
+    /** Whether the group has no members, no pending members and no open request to a transaction coordinator. */
     public boolean isIdle() {
         return state.phase() == GroupPhase.EMPTY && !state.roster().expectsAny() && transactionalCommits.isQuiet();
     }
 
-    /** DEAD: there is no such group. */
+    /** The group's directory entry. Its phase is DEAD if the group does not exist. */
     public GroupListing listing() {
         return new GroupListing(
                 group, state.protocolType(), state.exists() ? state.phase() : GroupPhase.DEAD, state.type());

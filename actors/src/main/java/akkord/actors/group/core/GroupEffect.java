@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What must be done because of a request, in this order: all events are persisted before anything else. */
+/** The effects of a request. They run in order, after all events have been persisted. */
 public sealed interface GroupEffect {
 
     record Persist(GroupEvent event) implements GroupEffect {}
@@ -19,13 +19,20 @@ public sealed interface GroupEffect {
         }
     }
 
-    /** Ask the producer's coordinator in which transaction these were committed, and tell {@link GroupCore#verified}. */
+    /**
+     * Ask the transaction coordinator which transaction the offsets belong to, and pass its reply to {@link
+     * GroupCore#verified}.
+     */
     record VerifyTransaction(UnverifiedCommit commit) implements GroupEffect {}
 
-    /** No state is kept of these any more: their topics are gone. It may be lost; their ids never come again. */
+    /**
+     * Delete the share state of these partitions of deleted topics. Best effort, because topic ids are never reused.
+     */
     record ForgetShares(List<TopicIdPartition> partitions) implements GroupEffect {}
 
-    /** An application of Kafka Streams needs these. The core is to be told what comes of it. */
+    /**
+     * Create the internal topics of a Kafka Streams application, and pass the result to {@link GroupCore#topicsMade}.
+     */
     record MakeTopics(List<InternalTopic> topics) implements GroupEffect {}
 
     /** A line for the cluster log. */

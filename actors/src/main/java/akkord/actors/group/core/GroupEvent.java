@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to a group, as the journal keeps it. Holds results, never the rules that led to them. */
+/** The persisted events of a group. They hold results, so replay does not depend on the rules that computed them. */
 public sealed interface GroupEvent extends GroupPersisted {
 
     /**
-     * A generation has begun; nobody owns anything yet. Without members the group is empty.
+     * A generation has begun and has no assignment yet. Without members the group is empty.
      *
-     * @param protocol the one all members know; null without members
-     * @param leader who assigns; null without members
+     * @param protocol supported by all members; null without members
+     * @param leader the member that computes the assignment; null without members
      */
     record GenerationBegun(
             int generation,
@@ -32,13 +32,17 @@ public sealed interface GroupEvent extends GroupPersisted {
             long atMillis)
             implements GroupEvent {}
 
-    /** The generation's leader has said who gets what. @param assignments by member id, of every member */
+    /**
+     * The leader has sent the generation's assignment.
+     *
+     * @param assignments by member id, for every member
+     */
     record Assigned(int generation, Map<String, byte[]> assignments) implements GroupEvent {}
 
-    /** A static member came back under another id, and has what it had. */
+    /** A static member has returned under a new member id and keeps its assignment. */
     record MemberReplaced(String formerId, String leader, StoredMember member) implements GroupEvent {}
 
-    /** A member by the consumer protocol is new, or not what it was. */
+    /** A member of a consumer-protocol group was added or changed. */
     record ConsumerMemberKept(ConsumerMember member) implements GroupEvent {}
 
     /** Another process has taken the place of a static member. */
@@ -46,31 +50,34 @@ public sealed interface GroupEvent extends GroupPersisted {
 
     record ConsumerMemberRemoved(String id, long atMillis) implements GroupEvent {}
 
-    /** It has been decided anew who is to have what; the group is in the target's epoch. */
+    /** A new target assignment was computed. Its epoch becomes the group epoch. */
     record ConsumerTargetSet(ConsumerTarget target) implements GroupEvent {}
 
     /**
-     * No member by the consumer protocol is left: the others are a classic group, and all join anew.
+     * The last consumer-protocol member has left. The group is classic again, and all members rejoin.
      *
-     * @param generation the last epoch
-     * @param members with what each may still be reading
+     * @param generation the last group epoch
+     * @param members with the partitions that each may still be reading
      */
     record GroupDowngraded(int generation, List<StoredMember> members, long atMillis) implements GroupEvent {}
 
-    /** A member of a share group is new, or not what it was. */
+    /** A member of a share group was added or changed. */
     record ShareMemberKept(ShareMember member) implements GroupEvent {}
 
     record ShareMemberRemoved(String id, long atMillis) implements GroupEvent {}
 
-    /** It has been decided anew who is to read what; the share group is in the target's epoch, and keeps state of it. */
+    /**
+     * A share group has a new target assignment. Its epoch becomes the group epoch, and the group keeps state for its
+     * partitions.
+     */
     record ShareTargetSet(ConsumerTarget target) implements GroupEvent {}
 
-    /** @param metadataVersion of the cluster's image in which there are such partitions */
+    /** @param metadataVersion of a metadata image that contains these partitions */
     record SharesKept(List<TopicIdPartitions> partitions, long metadataVersion) implements GroupEvent {}
 
     record SharesDropped(List<TopicId> topics) implements GroupEvent {}
 
-    /** A member of a streams group is new, or not what it was. */
+    /** A member of a streams group was added or changed. */
     record StreamsMemberKept(StreamsMember member) implements GroupEvent {}
 
     /** Another process has taken the place of a static member. */
@@ -78,18 +85,18 @@ public sealed interface GroupEvent extends GroupPersisted {
 
     record StreamsMemberRemoved(String id, long atMillis) implements GroupEvent {}
 
-    /** It has been decided anew who is to run what; the streams group is in the target's epoch. */
+    /** A streams group has a new target assignment of tasks. Its epoch becomes the group epoch. */
     record StreamsTargetSet(StreamsTarget target) implements GroupEvent {}
 
-    /** Members of the streams group do that from now on. */
+    /** The topology of a streams group was set. */
     record StreamsTopologySet(Topology topology) implements GroupEvent {}
 
-    /** A member of the streams group has asked that all of them end. */
+    /** A member of a streams group has requested the shutdown of the whole application. */
     record StreamsEndAsked(String memberId) implements GroupEvent {}
 
     record OffsetsCommitted(List<CommittedOffset> offsets) implements GroupEvent {}
 
-    /** Also of those that wait for the end of a transaction. */
+    /** Removes both the committed and the pending transactional offsets of these partitions. */
     record OffsetsRemoved(List<TopicPartition> partitions) implements GroupEvent {}
 
     /**
@@ -101,16 +108,16 @@ public sealed interface GroupEvent extends GroupPersisted {
     record OffsetsPending(long producerId, short epoch, int transaction, List<CommittedOffset> offsets)
             implements GroupEvent {}
 
-    /** What waited for it counts from now on, or is forgotten. */
+    /** The producer's pending offsets are committed or discarded. */
     record TransactionEnded(long producerId, boolean commits) implements GroupEvent {}
 
-    /** Nothing of it is left: neither members nor offsets nor its generation. */
+    /** The group was deleted, with its members, offsets and generation. */
     record GroupRemoved(long atMillis) implements GroupEvent {}
 
-    /** Says nothing. Of journals that an earlier version has written, which filled up the events of idle groups with it. */
+    /** Has no effect. An earlier version wrote it to pad the journals of idle groups. */
     record GroupParked(long atMillis) implements GroupEvent {}
 
-    /** @param assignment null: as it is */
+    /** @param assignment null if the member has none yet */
     record StoredMember(
             String id,
             @Nullable String instanceId,

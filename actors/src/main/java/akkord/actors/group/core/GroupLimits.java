@@ -5,12 +5,12 @@ import akkord.protocol.config.BrokerSettings;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What members may ask for, and how long things are waited for and kept. Milliseconds, but for counts and bytes.
+ * The limits, timeouts and retention times of groups.
  *
- * @param noteLengthMax characters that a member may commit with an offset; Kafka's setting speaks of bytes
- * @param newMemberJoinMillis how long a member that has never been in a generation may wait for one
- * @param expectedMax how many may have an id and not have come back with it
- * @param closing what closed connections mean
+ * @param noteLengthMax the maximum length of an offset's metadata in characters, although Kafka's setting says bytes
+ * @param newMemberJoinMillis how long a new member may wait for its first generation
+ * @param expectedMax the maximum number of pending members, which were given an id and have not rejoined with it
+ * @param closing how closed connections affect sessions
  */
 public record GroupLimits(
         int sessionTimeoutMillisMin,
@@ -26,7 +26,6 @@ public record GroupLimits(
         StreamsLimits streams,
         ClosedConnectionLimits closing) {
 
-    /** @param newMemberJoinMillis see above, as {@code expectedMax} */
     public static GroupLimits of(
             BrokerSettings settings,
             long newMemberJoinMillis,

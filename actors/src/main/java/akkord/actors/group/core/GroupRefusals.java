@@ -4,7 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import java.util.List;
 
-/** Kafka's errors of groups, each with a sentence. */
+/** Kafka's group errors, each with a message. */
 final class GroupRefusals {
 
     private GroupRefusals() {}
@@ -53,7 +53,7 @@ final class GroupRefusals {
         return new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, "the member " + memberId + " uses the classic protocol");
     }
 
-    /** Its last classic member has just left, and the rebalance that says so is not over. */
+    /** The last classic member has left, but the rebalance that empties the group has not finished. */
     static Refusal notYetEmpty() {
         return new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the group is about to be empty: ask again");
     }

@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that survives of a group.
+ * The persistent state of a group.
  *
- * @param assigned whether the generation's leader has assigned
- * @param rejoining whether all members are to join anew, since they were of a group of the consumer protocol
- * @param consumers of a group of the consumer protocol, and null for the classic one
- * @param shares of a share group, and null for others
- * @param pending offsets that wait for the end of their transactions; null: written when there were none
- * @param streams of a streams group, and null for others
- * @param emptySinceMillis when the last member was gone; -1: it has members, or never had any
+ * @param assigned whether the generation's leader has sent the assignment
+ * @param rejoining whether all members must rejoin because the group was downgraded from the consumer protocol
+ * @param consumers null unless the group uses the consumer protocol
+ * @param shares null unless it is a share group
+ * @param pending the offsets of open transactions; null if there are none
+ * @param streams null unless it is a streams group
+ * @param emptySinceMillis when the last member left; -1 if the group has members or never had any
  */
 public record GroupSnapshot(
         int generation,

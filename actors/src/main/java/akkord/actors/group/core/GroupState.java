@@ -44,7 +44,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A group as it is. What survives is changed by events only; members and phase also by what does not. */
+/**
+ * The state of a group. Only events change the persistent part; the roster and the phase also have transient changes.
+ */
 final class GroupState {
 
     private static final long NEVER = -1;
@@ -63,7 +65,7 @@ final class GroupState {
     private long emptySinceMillis = NEVER;
     private PersistedMembers persisted = PersistedMembers.NOBODY;
 
-    /** Members as the events have them; the roster also has those that are about to join, and lacks those that left. */
+    /** The members as persisted. The roster also has those that are joining, and lacks those that have left since. */
     private record PersistedMembers(
             String protocolType,
             List<StoredMember> members,
@@ -157,7 +159,7 @@ final class GroupState {
         } else if (event instanceof StreamsEndAsked asked) streams.endAll(asked.memberId());
     }
 
-    /** Once a share group, a group is one until it is deleted. */
+    /** A share group keeps its type until it is deleted. */
     private void becomeShares() {
         emptySinceMillis = NEVER;
         if (type == GroupType.SHARE) return;
@@ -166,7 +168,7 @@ final class GroupState {
         persisted = new PersistedMembers(protocolType, List.of(), null, false, false);
     }
 
-    /** As below. */
+    /** The generation continues as the group epoch. */
     private void becomeStreams() {
         emptySinceMillis = NEVER;
         if (type == GroupType.STREAMS) return;
@@ -179,10 +181,10 @@ final class GroupState {
         persisted = new PersistedMembers(protocolType, List.of(), null, false, false);
     }
 
-    /** Its generations go on as epochs, and back. */
+    /** The generation continues as the group epoch, and vice versa after a downgrade. */
     private void becomeConsumers() {
         emptySinceMillis = NEVER;
-        // of a group that was left others may be waiting to make a classic one
+        // an empty consumer group may have classic members waiting for their first generation
         if (type == GroupType.CONSUMER && roster.isEmpty()) return;
         type = GroupType.CONSUMER;
         phase = GroupPhase.EMPTY;
@@ -193,7 +195,7 @@ final class GroupState {
         persisted = new PersistedMembers(ConsumerBytes.PROTOCOL_TYPE, List.of(), null, false, false);
     }
 
-    /** Members that are there stay the same objects, for requests of theirs may wait. */
+    /** Keeps the objects of existing members, which may hold pending requests. */
     private void begin(GenerationBegun begun) {
         type = GroupType.CLASSIC;
         consumers.clear();
@@ -330,27 +332,27 @@ final class GroupState {
         return Stream.concat(Stream.ofNullable(offsets.get(partition)), pending.of(partition).stream());
     }
 
-    /** What waits for the ends of transactions. */
+    /** The offsets of open transactions. */
     PendingOffsets pending() {
         return pending;
     }
 
-    /** Members by the consumer protocol; none while there are others. */
+    /** The members of a consumer-protocol group; empty for other types. */
     ConsumerGroup consumers() {
         return consumers;
     }
 
-    /** Members of a share group, and of which partitions it keeps state; nothing of it in other groups. */
+    /** The members of a share group and the partitions for which it keeps state; empty for other types. */
     ShareGroup shares() {
         return shares;
     }
 
-    /** Members of a streams group, and what it does; nothing of it in other groups. */
+    /** The members and topology of a streams group; empty for other types. */
     StreamsGroup streams() {
         return streams;
     }
 
-    /** What it is, or was when it last had members. */
+    /** The group's type. An empty group keeps its last type. */
     GroupType type() {
         return roster.isEmpty() ? type : GroupType.CLASSIC;
     }
@@ -366,7 +368,7 @@ final class GroupState {
         phase = GroupPhase.PREPARING_REBALANCE;
     }
 
-    /** Whether members of an earlier group of the consumer protocol are to join anew, whatever epoch they know. */
+    /** Whether the members must rejoin after a downgrade, whatever their last member epoch was. */
     boolean rejoining() {
         return persisted.rejoining() && phase == GroupPhase.PREPARING_REBALANCE;
     }
@@ -379,7 +381,7 @@ final class GroupState {
         return protocolType;
     }
 
-    /** Said by the first member of an empty group. */
+    /** Set by the first member of an empty group. */
     void protocolType(String type) {
         protocolType = type;
     }
@@ -393,7 +395,7 @@ final class GroupState {
         return emptySinceMillis;
     }
 
-    /** Whether there is such a group, rather than a name somebody has asked about. */
+    /** Whether the group exists. A request for its name alone does not create it. */
     boolean exists() {
         if (type == GroupType.SHARE || !pending.isEmpty()) return true;
         return generation > 0 || !offsets.isEmpty() || !roster.isEmpty() || !consumers.isEmpty() || roster.expectsAny();

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** JoinGroup: who may be a member, and whether the group has to rebalance for it. */
+/** Handles JoinGroup: validates the member and decides whether the group must rebalance. */
 final class JoinRules {
 
     private final GroupState state;
@@ -26,7 +26,7 @@ final class JoinRules {
     private final RebalanceTimeline timeline;
     private final Function<String, String> memberIds;
 
-    /** @param memberIds makes an id that nobody has had, which begins with the given text */
+    /** @param memberIds creates a unique member id with the given prefix */
     JoinRules(
             GroupState state,
             GroupLimits limits,
@@ -66,7 +66,7 @@ final class JoinRules {
         return null;
     }
 
-    /** While members join, those count that have: who has not may never come. */
+    /** During the join phase only members that have rejoined count, because the others may never return. */
     private boolean isFull(GroupRequest.Join join) {
         Roster roster = state.roster();
         Member known = roster.find(join.memberId());
@@ -133,14 +133,14 @@ final class JoinRules {
         }
     }
 
-    /** Its answer may have been lost: it is told of the same generation again. */
+    /** Repeats the response for the current generation, which the member may have missed. */
     private void repeat(Member member, Consumer<GroupReply.Joined> to, long now) {
         member.heard(now);
         out.answer(to, rebalance.generation(member, false));
     }
 
     private void update(Member member, GroupRequest.Join join, Consumer<GroupReply.Joined> to, String what, long now) {
-        // it has one request under way: whoever still waits for the answer to an older one may ask again
+        // a member has at most one pending request: the older one gets a retriable error
         member.refuse(GroupRefusals.rebalancing(), out);
         timeline.givesUp(member, subscription(join), now);
         member.joinAgain(join, to, now);
@@ -159,7 +159,10 @@ final class JoinRules {
                 .orElse(Member.NOTHING);
     }
 
-    /** A static member that starts anew takes its place, and what it has, unless it wants something else (KIP-345). */
+    /**
+     * A restarted static member replaces its old incarnation, and keeps the assignment unless its subscription has
+     * changed (KIP-345).
+     */
     private void takePlaceOf(
             Member former, Member by, GroupRequest.Join join, Consumer<GroupReply.Joined> to, long now) {
         former.refuse(MemberRefusals.fenced(former.instanceId()), out);
@@ -175,7 +178,7 @@ final class JoinRules {
         rebalance.needed("member " + by.name() + " restarted", now);
     }
 
-    /** Other user data do not count: what a sticky assignor keeps there is lost with the process. */
+    /** Ignores the subscription's user data, because a sticky assignor's data is lost when the process restarts. */
     private boolean changesWhatIsWanted(Member former, Member by) {
         String protocol = state.protocol();
         return !Objects.equals(protocol, state.roster().favouriteProtocolWith(former, by))
@@ -197,8 +200,8 @@ final class JoinRules {
         Member replaced = Objects.requireNonNull(state.roster().find(by.id()), "who replaced another is there");
         replaced.heard(now);
         GroupReply.Joined answer = rebalance.generation(replaced, leads && join.skipsAssignment());
-        // one that leads and cannot be told that there is nothing to assign would assign anew: it is not told that it
-        // leads
+        // a leader whose version lacks SkipAssignment would compute a new assignment, so the response names the old
+        // id as leader
         out.answer(to, leads && !join.skipsAssignment() ? ledBy(former.id(), answer) : answer);
     }
 
@@ -214,7 +217,7 @@ final class JoinRules {
                 List.of());
     }
 
-    /** What is wrong with who somebody claims to be. */
+    /** Checks that the member exists and that its instance id belongs to its member id. */
     static @Nullable Refusal identityProblem(Roster roster, String memberId, @Nullable String instanceId) {
         if (instanceId != null) {
             Member known = roster.findInstance(instanceId);

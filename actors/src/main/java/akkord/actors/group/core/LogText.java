@@ -3,7 +3,7 @@ package akkord.actors.group.core;
 import akkord.actors.group.core.consumer.MemberProfile;
 import org.jspecify.annotations.Nullable;
 
-/** Clients' own words, fit for a line of the log: they choose their names and reasons freely. */
+/** Makes client-supplied names and reasons safe for a log line. */
 final class LogText {
 
     private static final int CHARS_MAX = 200;
@@ -16,8 +16,8 @@ final class LogText {
     }
 
     /**
-     * The name a member was given, or its client's, and where it is. Clients that were given no names of their own have the same
-     * ones; so the end of the member's id tells them apart.
+     * The member's instance id or client id, and its host. Default client ids are not unique, so the end of the member
+     * id is added to a client id.
      */
     static String memberName(String id, @Nullable String instanceId, String clientId, String clientHost) {
         if (instanceId != null) return of(instanceId + "@" + clientHost);

@@ -17,10 +17,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One member: what it said of itself, what it was assigned, which of its requests waits, and how long it may be silent. Others
- * say what happens to it; what that changes is known here alone.
- */
+/** A member of a classic group: its join parameters, assignment, pending request and session. */
 final class Member {
 
     static final byte[] NOTHING = {};
@@ -34,10 +31,10 @@ final class Member {
     private List<MemberProtocol> protocols;
     private byte[] assignment;
 
-    /** Waits for the next generation, if not null. */
+    /** The pending JoinGroup request, or null. */
     private @Nullable Consumer<GroupReply.Joined> joining;
 
-    /** Waits for the leader's word, if not null. */
+    /** The pending SyncGroup request, or null. */
     private @Nullable Consumer<GroupReply.Synced> syncing;
 
     private boolean isNew;
@@ -140,14 +137,14 @@ final class Member {
         assignment = bytes;
     }
 
-    /** It waits for its first generation, and is given up if that takes too long. */
+    /** Waits for the member's first generation, at most {@code forMillis}. */
     void joinFirst(Consumer<GroupReply.Joined> to, long nowMillis, long forMillis) {
         isNew = true;
         joining = to;
         session.heard(nowMillis, forMillis);
     }
 
-    /** It waits for the next generation, and may ask for something else than before. */
+    /** Waits for the next generation, with the timeouts and protocols of the new request. */
     void joinAgain(GroupRequest.Join join, Consumer<GroupReply.Joined> to, long nowMillis) {
         sessionTimeoutMillis = join.sessionTimeoutMillis();
         rebalanceTimeoutMillis = join.rebalanceTimeoutMillis();
@@ -156,7 +153,7 @@ final class Member {
         heard(nowMillis);
     }
 
-    /** As the journal has it by now; while the coordinator runs, it is so already. */
+    /** Applies the persisted values. This matters only during replay: a running coordinator has them already. */
     void becomeAs(StoredMember stored) {
         sessionTimeoutMillis = stored.sessionTimeoutMillis();
         rebalanceTimeoutMillis = stored.rebalanceTimeoutMillis();
@@ -164,7 +161,7 @@ final class Member {
         assignment = stored.assignment() == null ? NOTHING : stored.assignment();
     }
 
-    /** It is the same static member as {@code former}, in another process, and has what that had. */
+    /** Takes over the assignment of {@code former}, the previous process of the same static member. */
     void takePlaceOf(Member former, long nowMillis) {
         assignment = former.assignment;
         isNew = former.isNew;
@@ -175,7 +172,7 @@ final class Member {
         joining = to;
     }
 
-    /** It is in a generation now. Only if {@link #isJoining}. */
+    /** Answers the pending JoinGroup. Requires {@link #isJoining}. */
     void tellGeneration(GroupReply.Joined generation, Outbox out, long nowMillis) {
         out.answer(Objects.requireNonNull(joining, "it waits for a generation"), generation);
         joining = null;
@@ -183,13 +180,13 @@ final class Member {
         heard(nowMillis);
     }
 
-    /** One request waits: whoever still waits for the answer to an older one may ask again. */
+    /** Holds a SyncGroup request. An older pending one gets a retriable error. */
     void awaitAssignment(Consumer<GroupReply.Synced> to, Outbox out) {
         if (syncing != null) out.answer(syncing, GroupReply.Synced.refused(GroupRefusals.rebalancing()));
         syncing = to;
     }
 
-    /** Only if {@link #isSyncing}. */
+    /** Answers the pending SyncGroup. Requires {@link #isSyncing}. */
     void tellAssignment(GroupReply.Synced assigned, Outbox out, long nowMillis) {
         out.answer(Objects.requireNonNull(syncing, "it waits for its assignment"), assigned);
         syncing = null;
@@ -211,22 +208,22 @@ final class Member {
         return isNew;
     }
 
-    /** Its session begins anew. */
+    /** Restarts the session timeout. */
     void heard(long nowMillis) {
         session.heard(nowMillis, sessionTimeoutMillis);
     }
 
-    /** A heartbeat of a generation in which all have their assignments. */
+    /** Records a heartbeat in a stable generation. */
     void beat(int generation, long nowMillis) {
         gaps.beat(generation, nowMillis);
     }
 
-    /** How far apart its heartbeats come; empty while there are too few to tell. */
+    /** The longest observed heartbeat interval; empty until there are enough samples. */
     OptionalLong heartbeatMillis() {
         return gaps.longestMillis();
     }
 
-    /** It said its last word. */
+    /** Records when the member left. */
     void left(long nowMillis) {
         session.left(nowMillis);
     }
@@ -248,12 +245,12 @@ final class Member {
         return session.isOver(nowMillis);
     }
 
-    /** For people: why its session is over. */
+    /** Why the session expired, for the log. */
     String silence(long nowMillis) {
         return session.silence(nowMillis);
     }
 
-    /** Whichever of its requests waits is refused. */
+    /** Refuses the member's pending requests. */
     void refuse(Refusal why, Outbox out) {
         if (joining != null) out.answer(joining, GroupReply.Joined.refused(id, why));
         if (syncing != null) out.answer(syncing, GroupReply.Synced.refused(why));
@@ -261,7 +258,7 @@ final class Member {
         syncing = null;
     }
 
-    /** Whether it asks for exactly what it asked for last. */
+    /** Whether the protocols and their metadata are the same as in the last join. */
     boolean asksForTheSame(List<MemberProtocol> others) {
         if (protocols.size() != others.size()) return false;
         for (int i = 0; i < protocols.size(); i++) {
@@ -284,7 +281,10 @@ final class Member {
                 .orElse(NOTHING);
     }
 
-    /** Whether others can read to which topics it subscribes, in the protocol that was agreed on or else in any. */
+    /**
+     * Whether the subscribed topics can be parsed from the agreed protocol's metadata, or from any protocol's if the
+     * member lacks that one.
+     */
     boolean saysTopics(@Nullable String agreed) {
         boolean isAgreed = agreed != null && knows(agreed);
         return protocols.stream()
@@ -306,7 +306,7 @@ final class Member {
                 stable ? assignment : NOTHING);
     }
 
-    /** For people. */
+    /** The member's name in the log. */
     String name() {
         return LogText.memberName(id, instanceId, clientId, clientHost);
     }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What members do once they have joined: SyncGroup, Heartbeat, LeaveGroup; and what becomes of the silent ones. */
+/** Handles SyncGroup, Heartbeat, LeaveGroup and session expiry in a classic group. */
 final class Membership {
 
     private final GroupState state;
@@ -71,9 +71,9 @@ final class Membership {
     }
 
     /**
-     * Somebody says that it is a member of that generation. If so it is alive, even if what it asks for cannot be done now.
+     * Validates the member and its generation. A valid member's session restarts, even if its request is then refused.
      *
-     * @return what is wrong with that; null: nothing
+     * @return the error, or null
      */
     @Nullable
     Refusal hear(String memberId, @Nullable String instanceId, int generation, long now) {
@@ -86,7 +86,7 @@ final class Membership {
     private @Nullable Refusal problem(String memberId, @Nullable String instanceId, int generation) {
         Refusal why = JoinRules.identityProblem(state.roster(), memberId, instanceId);
         if (why != null) return why;
-        // its last generation was an epoch of its own
+        // after a downgrade, the member's generation is its last member epoch
         boolean isFormer = state.rejoining() && generation < state.generation();
         return generation == state.generation() || isFormer
                 ? null
@@ -120,7 +120,10 @@ final class Membership {
         return null;
     }
 
-    /** Members whose sessions have ended are members no more. Those whose requests wait here cannot be heard. */
+    /**
+     * Removes members whose session has expired. A member with a pending request cannot send heartbeats, so it stays
+     * unless it is new.
+     */
     void timePassed(long now) {
         if (state.roster().giveUpPending(now)) rebalance.completeIfAllJoined(now);
         for (Member member : state.roster().list()) {

@@ -30,10 +30,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves a group from one protocol to the other while it has members (KIP-848): the first member by the consumer protocol
- * turns a classic group of consumers into one of its own, and when the last one is gone the classic ones are by
- * themselves again. Offsets stay, generations go on as epochs and back, and whatever a member may be reading stays its own
- * until it says otherwise.
+ * Changes the protocol of a non-empty group (KIP-848). The first consumer-protocol member upgrades a classic group of
+ * consumers, and the group is downgraded when the last one leaves. Offsets are kept, generations continue as epochs and
+ * vice versa, and a member keeps every partition that it may be reading until it reports otherwise.
  */
 final class Migration {
 
@@ -66,7 +65,7 @@ final class Migration {
         return limits.consumers().migration();
     }
 
-    /** Why a member by the consumer protocol cannot join the classic group, which has members; null: it can. */
+    /** Why the non-empty classic group cannot be upgraded; null if it can. */
     @Nullable
     Refusal upgradeProblem() {
         if (!policy().upgrades()) return GroupRefusals.ofClassicMembers();
@@ -93,7 +92,7 @@ final class Migration {
         return member.metadata(known ? agreed : member.protocols().get(0).name());
     }
 
-    /** Everybody is a member of the consumer protocol's group now, in the epoch of the last generation. */
+    /** Converts all members to the consumer protocol's group, with the last generation as their epoch. */
     void upgrade(long now) {
         MetadataImage image = metadata.get();
         ConsumerTarget target = asItIs(image);
@@ -113,14 +112,14 @@ final class Migration {
         for (Member member : state.roster().all()) member.refuse(GroupRefusals.rebalancing(), out);
     }
 
-    /** Who has what is who is to have it, as long as nobody decides otherwise. */
+    /** A target equal to the current assignment. */
     private ConsumerTarget asItIs(MetadataImage image) {
         Map<String, List<TopicIdPartitions>> has = new HashMap<>();
         Map<TopicId, SubscribedTopic> topics = new HashMap<>();
         Set<TopicIdPartition> taken = new HashSet<>();
         for (Member member : state.roster().all()) {
             SortedSet<TopicIdPartition> own = assigned(member, image);
-            // an assignor of the members' own may have given something away twice
+            // a custom assignor may have assigned a partition twice
             own.removeIf(each -> !taken.add(each));
             has.put(member.id(), TopicIdPartitions.of(own));
             for (String name : ConsumerBytes.topics(subscription(member)))
@@ -133,7 +132,10 @@ final class Migration {
         return new ConsumerTarget(state.generation(), "", image.version(), List.copyOf(topics.values()), has);
     }
 
-    /** Who has joined anew, or waits for the next assignment, has what it said then, and no more. */
+    /**
+     * A member that has rejoined, or awaits the next assignment, has only the partitions that its join reported as
+     * owned.
+     */
     private SortedSet<TopicIdPartition> assigned(Member member, MetadataImage image) {
         return hasJustSaid(member) ? owned(member, image) : given(member, image);
     }
@@ -156,7 +158,7 @@ final class Migration {
         has.members().values().forEach(own -> taken.addAll(TopicIdPartitions.each(own)));
         List<ConsumerMember> members = new ArrayList<>();
         for (Member member : state.roster().all()) {
-            // what a cooperative member was not given again it reads until it has heard of that
+            // a cooperative member reads a revoked partition until it has received its new assignment
             SortedSet<TopicIdPartition> gives = hasJustSaid(member) ? new TreeSet<>() : owned(member, image);
             gives.removeIf(each -> !taken.add(each));
             members.add(ConsumerMember.ofClassic(
@@ -179,7 +181,12 @@ final class Migration {
                 ConsumerBytes.topics(subscription(member)));
     }
 
-    /** True if only classic members were left, and they join anew. @param reasons why they are by themselves */
+    /**
+     * Downgrades the group if only classic members remain and the policy allows it. They must then rejoin.
+     *
+     * @param reasons for the cluster log
+     * @return whether the group was downgraded
+     */
     boolean downgradeIfDue(List<String> reasons, long now) {
         ConsumerGroup group = state.consumers();
         boolean due = !group.isEmpty()

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Committed offsets: what is answered, and when they are forgotten. */
+/** Commits, fetches, deletes and expires a group's offsets. */
 final class Offsets {
 
     private static final long NOT_SAID = -1;
@@ -130,12 +130,15 @@ final class Offsets {
         return mayHaveReaders ? GroupRefusals.notEmpty() : null;
     }
 
-    /** Whether it can be told to which topics members subscribe. */
+    /** Whether the members' subscriptions can be parsed. */
     private boolean isOfConsumers() {
         return state.protocolType().equals(ConsumerBytes.PROTOCOL_TYPE) || state.type() == GroupType.STREAMS;
     }
 
-    /** Whether somebody reads a topic, or may: what an assignor of a client's own says only that assignor can read. */
+    /**
+     * Tests whether a topic is subscribed. Every topic counts as subscribed if a custom assignor's metadata cannot be
+     * parsed.
+     */
     private Predicate<String> subscribed() {
         Set<String> topics = new HashSet<>(view.topics());
         if (!state.streams().isEmpty()) topics.addAll(state.streams().topics().all());
@@ -167,7 +170,7 @@ final class Offsets {
         if (!deleted.isEmpty() && !endsGroup) out.emit(new OffsetsRemoved(deleted));
     }
 
-    /** Forgets what has come of age, and the group with the last of it. Where share groups stand never comes of age. */
+    /** Removes expired offsets, and an empty group with its last offset. The state of share groups never expires. */
     void sweep(long now) {
         if (state.type() == GroupType.SHARE) return;
         Predicate<String> subscribed = subscribed();
@@ -184,7 +187,9 @@ final class Offsets {
         if (isOver) out.emit(new GroupRemoved(now));
     }
 
-    /** When {@link #sweep} may find something, if nothing happens until then; Long.MAX_VALUE: never. */
+    /**
+     * The next time at which {@link #sweep} may remove something, unless the group changes; Long.MAX_VALUE for never.
+     */
     long nextExpiryMillis() {
         if (state.type() == GroupType.SHARE) return Long.MAX_VALUE;
         if (state.phase() == GroupPhase.EMPTY && state.offsets().isEmpty())
@@ -197,10 +202,9 @@ final class Offsets {
     }
 
     /**
-     * As KIP-211 has it: an empty group's offsets are kept for a time after its last member left, those of a group that
-     * never had members after they were committed, and a stable group's only while somebody is subscribed to their
-     * topic. What was committed after the group was empty counts from then on. Nothing comes of age where a transaction that has
-     * not ended may put another offset in its place.
+     * Follows KIP-211. In an empty group, retention starts when the last member left, or at the commit if that is later
+     * or the group never had members. In a stable group only offsets of unsubscribed topics expire. An offset does not
+     * expire while an open transaction has one for the same partition.
      */
     private long expiresMillis(CommittedOffset offset, Predicate<String> subscribed) {
         boolean isEmpty = state.phase() == GroupPhase.EMPTY;

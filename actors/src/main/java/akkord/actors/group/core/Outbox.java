@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Collects what a request leads to. */
+/** Collects the effects of a request. */
 final class Outbox {
 
     private final GroupState state;
@@ -23,7 +23,7 @@ final class Outbox {
         this.state = state;
     }
 
-    /** Applies it now, and has it persisted. */
+    /** Applies the event now and adds an effect that persists it. */
     void emit(GroupEvent event) {
         state.apply(event);
         effects.add(new Persist(event));

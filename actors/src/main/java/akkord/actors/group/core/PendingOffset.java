@@ -1,7 +1,7 @@
 package akkord.actors.group.core;
 
 /**
- * An offset that counts when its transaction is committed, unless a later one does by then.
+ * An offset that takes effect when its transaction commits, unless a later offset has taken effect first.
  *
  * @param epoch of the producer
  * @param transaction its {@link akkord.protocol.transaction.TransactionNumber}

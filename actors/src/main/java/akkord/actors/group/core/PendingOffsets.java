@@ -12,8 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was committed in transactions that have not ended. Offsets count in the order in which they were committed, whichever
- * transaction ends first: once one counts, those from before it are nothing any more.
+ * The offsets of open transactions. They are ordered by when they were sent, not by when their transactions end: an
+ * offset that takes effect discards all earlier pending offsets of its partition.
  */
 final class PendingOffsets {
 
@@ -28,7 +28,7 @@ final class PendingOffsets {
         return transactions.isEmpty();
     }
 
-    /** Of which the group has something. */
+    /** The producer's open transaction; null if it has no offsets in this group. */
     @Nullable
     Transaction transaction(long producerId) {
         return transactions.get(producerId);
@@ -42,7 +42,7 @@ final class PendingOffsets {
         return producers.keySet();
     }
 
-    /** Of one partition, the latest last. */
+    /** The pending offsets of a partition, oldest first. */
     List<CommittedOffset> of(TopicPartition partition) {
         List<CommittedOffset> offsets = new ArrayList<>();
         for (long producer : producers.getOrDefault(partition, List.of()))
@@ -62,7 +62,7 @@ final class PendingOffsets {
     void add(PendingOffset pending) {
         TopicPartition partition = pending.offset().partition();
         Transaction former = transactions.get(pending.producerId());
-        // its end has passed the group by, which the coordinator does not let happen
+        // defensive: the group missed the end of the previous transaction, which the transaction coordinator prevents
         if (former != null && former.number() != pending.transaction()) remove(pending.producerId());
         transactions
                 .computeIfAbsent(
@@ -75,7 +75,7 @@ final class PendingOffsets {
         writers.add(pending.producerId());
     }
 
-    /** Nothing that was committed before counts, whatever becomes of its transaction. */
+    /** Discards all pending offsets of the partition, however their transactions end. */
     void drop(TopicPartition partition) {
         for (long producer : producers.getOrDefault(partition, List.of())) drop(partition, producer);
         producers.remove(partition);
@@ -87,7 +87,11 @@ final class PendingOffsets {
         if (offsets.isEmpty()) transactions.remove(producerId);
     }
 
-    /** The producer's transaction has ended. @return what was committed in it */
+    /**
+     * Removes the producer's transaction.
+     *
+     * @return its offsets
+     */
     Collection<CommittedOffset> remove(long producerId) {
         Transaction ended = transactions.remove(producerId);
         if (ended == null) return List.of();
@@ -101,7 +105,7 @@ final class PendingOffsets {
         if (writers.isEmpty()) producers.remove(partition);
     }
 
-    /** As {@link #remove}, and its offsets count: of those from before them nothing is left. */
+    /** Like {@link #remove}, but also discards the earlier pending offsets of the same partitions. */
     Collection<CommittedOffset> commit(long producerId) {
         Transaction committed = transactions.get(producerId);
         if (committed == null) return List.of();
@@ -117,7 +121,7 @@ final class PendingOffsets {
         producers.clear();
     }
 
-    /** In an order in which {@link #add} makes the same of them. */
+    /** All pending offsets, in an order from which {@link #add} rebuilds the same state. */
     List<PendingOffset> stored() {
         List<PendingOffset> all = new ArrayList<>();
         producers.forEach((partition, writers) -> writers.forEach(producer -> {

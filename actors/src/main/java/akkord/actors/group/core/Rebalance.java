@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * From one generation to the next: all members join, or are given up, then the leader's assignment reaches all.
+ * The rebalance of a classic group: all members rejoin or are removed, then all receive the leader's assignment.
  *
  * <pre>
  *   Empty --join--> PreparingRebalance --all joined, or too late--> CompletingRebalance --leader syncs--> Stable
  *     ^                 ^      |                                          |                                |
- *     |                 |      | nobody is left                           | a member joins anew, leaves    |
+ *     |                 |      | no members left                          | a member joins anew, leaves    |
  *     '-----------------+------'                                          | or does not sync               |
  *                       '-------------------------------------------------+--------------------------------'
  * </pre>
@@ -37,7 +37,7 @@ final class Rebalance {
     private long joinDeadlineMillis = NEVER;
     private long syncDeadlineMillis = NEVER;
 
-    /** A group that was empty waits for more members as long as some come. */
+    /** Whether this is the first rebalance of an empty group, which is extended while new members keep joining. */
     private boolean initial;
 
     private boolean moreCame;
@@ -50,7 +50,7 @@ final class Rebalance {
         this.timeline = timeline;
     }
 
-    /** A member was added or asks for something else: a rebalance begins, or goes on. */
+    /** Starts or continues a rebalance because a member has joined or changed its subscription. */
     void needed(String reason, long nowMillis) {
         if (state.phase() == PREPARING_REBALANCE) {
             timeline.begin(reason, nowMillis);
@@ -83,7 +83,7 @@ final class Rebalance {
         if (delay == 0) complete(nowMillis);
     }
 
-    /** Who waited could not be heard of, and has a session's time to join again. */
+    /** Refuses pending SyncGroup requests. Their senders could not send heartbeats, so their sessions restart. */
     private void refuseThoseThatSync(long nowMillis) {
         for (Member member : state.roster().all()) {
             if (!member.isSyncing()) continue;
@@ -100,7 +100,7 @@ final class Rebalance {
         if (state.phase() == PREPARING_REBALANCE && !initial && state.roster().allJoin()) complete(nowMillis);
     }
 
-    /** @param how as the timeline has it: "left", "was not heard of" */
+    /** @param how the reason for the cluster log, such as "left" */
     void remove(Member member, String how, long nowMillis) {
         drop(member);
         String reason = "member " + member.name() + " " + how;
@@ -131,7 +131,7 @@ final class Rebalance {
         if (notSynced.remove(former.id())) notSynced.add(by.id());
     }
 
-    /** Everyone whose sync waits is told what it has. */
+    /** Answers all pending SyncGroup requests with the new assignment. */
     void assigned(long nowMillis) {
         timeline.assigned(state.roster());
         for (Member member : state.roster().all()) if (member.isSyncing()) give(member, nowMillis);
@@ -160,8 +160,7 @@ final class Rebalance {
             timeline.begin("member " + member.name() + " did not join in time", nowMillis);
         }
         if (!roster.isEmpty() && !roster.electOneThatJoins()) {
-            // only static members are left, none of which has come back: they keep their places until their sessions
-            // end
+            // only static members remain and none has rejoined: they stay until their sessions expire
             joinDeadlineMillis = nowMillis + roster.rebalanceTimeoutMillis();
             return;
         }
@@ -198,7 +197,11 @@ final class Rebalance {
         }
     }
 
-    /** The present generation, as a member is told of it. @param skipAssignment see {@link GroupReply.Joined} */
+    /**
+     * The JoinGroup response for the current generation.
+     *
+     * @param skipAssignment see {@link GroupReply.Joined}
+     */
     GroupReply.Joined generation(Member member, boolean skipAssignment) {
         boolean leads = state.roster().isLeader(member);
         return new GroupReply.Joined(
@@ -216,7 +219,7 @@ final class Rebalance {
                         : List.of());
     }
 
-    /** The members go on by the consumer protocol. */
+    /** Cancels the rebalance because the group is upgraded to the consumer protocol. */
     void handOver() {
         initial = false;
         joinDeadlineMillis = NEVER;
@@ -224,7 +227,7 @@ final class Rebalance {
         notSynced.clear();
     }
 
-    /** Members that were of a group of the consumer protocol have a rebalance's time to join. */
+    /** After a downgrade, gives the members one rebalance timeout to rejoin. */
     void joinAnew(List<String> reasons, long nowMillis) {
         reasons.forEach(reason -> timeline.begin(reason, nowMillis));
         initial = false;
@@ -232,7 +235,7 @@ final class Rebalance {
         joinDeadlineMillis = nowMillis + state.roster().rebalanceTimeoutMillis();
     }
 
-    /** After a restart of the coordinator: whoever was to join or sync still is. */
+    /** Restarts the join or sync timeout after a restart of the coordinator. */
     void recovered(long nowMillis) {
         timeline.recovered(state.roster());
         if (state.phase() == PREPARING_REBALANCE)

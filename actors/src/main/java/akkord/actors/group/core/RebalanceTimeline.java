@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What people are told of a rebalance: why it began, who got what from whom, how long it took, and how long partitions
- * were read by nobody: from when a member gave one up (or was last heard of) to when its next owner was told.
+ * Reports a rebalance to the cluster log: its reasons, the moved partitions, its duration and the longest pause. A
+ * partition is paused from its revocation, or its owner's last request, until its next owner receives the assignment.
  */
 final class RebalanceTimeline {
 
     private static final int MOVES_TOLD_MAX = 20;
     private static final int REASONS_TOLD_MAX = 5;
 
-    /** Partitions that nobody was given for so long are not waited for: they may be of topics that are no more. */
+    /** The maximum number of paused partitions tracked after a rebalance. They may belong to deleted topics. */
     private static final int PAUSED_MAX = 10_000;
 
     private final String group;
@@ -40,7 +40,7 @@ final class RebalanceTimeline {
         this.out = out;
     }
 
-    /** It begins, or has one more reason. */
+    /** Starts a rebalance, or adds a reason to the running one. */
     void begin(String reason, long nowMillis) {
         if (running) {
             if (reasons.contains(reason)) return;
@@ -61,7 +61,7 @@ final class RebalanceTimeline {
                 Map.of("group", group, "reason", reason));
     }
 
-    /** The member has stopped reading what it does not hold on to. */
+    /** Pauses the member's assigned partitions that its subscription no longer reports as owned. */
     void givesUp(Member member, byte[] subscription, long nowMillis) {
         List<TopicPartition> held = ConsumerBytes.owned(subscription);
         for (TopicPartition partition : ConsumerBytes.assigned(member.assignment()))
@@ -72,12 +72,12 @@ final class RebalanceTimeline {
         paused(ConsumerBytes.assigned(member.assignment()), member.heardMillis());
     }
 
-    /** Nobody reads these from then on. */
+    /** Records that these partitions have no reader since {@code sinceMillis}. */
     void paused(Collection<TopicPartition> partitions, long sinceMillis) {
         for (TopicPartition partition : partitions) pausedSince.putIfAbsent(partition, sinceMillis);
     }
 
-    /** The leader has assigned; from now on {@link #given} tells who knows. */
+    /** Records the leader's assignment. {@link #given} later records each member's receipt of it. */
     void assigned(Roster roster) {
         Map<TopicPartition, String> now = new HashMap<>();
         for (Member member : roster.all())
@@ -86,7 +86,7 @@ final class RebalanceTimeline {
         owned(now);
     }
 
-    /** @param now who is to read what */
+    /** @param now the new owner of each partition */
     void owned(Map<TopicPartition, String> now) {
         now.forEach((partition, owner) -> {
             String former = owners.getOrDefault(partition, "nobody");
@@ -103,13 +103,13 @@ final class RebalanceTimeline {
         owners.putAll(now);
     }
 
-    /** What was known before a restart of the coordinator; nothing is told of it. */
+    /** Restores the owners after a restart of the coordinator, without reporting moves. */
     void recovered(Roster roster) {
         assigned(roster);
         moves.clear();
     }
 
-    /** As above. */
+    /** See {@link #recovered(Roster)}. */
     void recovered(Map<TopicPartition, String> known) {
         owned(known);
         moves.clear();
@@ -119,7 +119,7 @@ final class RebalanceTimeline {
         given(ConsumerBytes.assigned(member.assignment()), nowMillis);
     }
 
-    /** Somebody was told to read these. */
+    /** Ends the pause of partitions whose owner has received its assignment. */
     void given(Collection<TopicPartition> partitions, long nowMillis) {
         for (TopicPartition partition : partitions) {
             Long since = pausedSince.remove(partition);

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a group, and those that were given an id and have not come back with it. */
+/** The members of a classic group, and the pending members, which were given an id and have not rejoined with it. */
 final class Roster {
 
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final Map<String, String> idsByInstance = new HashMap<>();
-    /** Until when their ids are good. */
+    /** The expiry time of each pending member id. */
     private final Map<String, Long> pending = new HashMap<>();
 
     private @Nullable String leader;
@@ -40,7 +40,7 @@ final class Roster {
             leader = members.isEmpty() ? null : members.keySet().iterator().next();
     }
 
-    /** A static member is somebody else now. */
+    /** Replaces a static member by its new process. */
     void replace(Member former, Member by) {
         boolean led = former.id().equals(leader);
         remove(former);
@@ -63,7 +63,7 @@ final class Roster {
         return members.values();
     }
 
-    /** A copy, for those who remove members on the way. */
+    /** A copy, so that the caller can remove members while iterating. */
     List<Member> list() {
         return new ArrayList<>(members.values());
     }
@@ -89,7 +89,7 @@ final class Roster {
         return member.id().equals(leader);
     }
 
-    /** The leader is one that has joined; false if nobody has. */
+    /** Ensures that the leader is a member that has rejoined; false if none has. */
     boolean electOneThatJoins() {
         Member current = leader == null ? null : members.get(leader);
         if (current != null && current.isJoining()) return true;
@@ -120,7 +120,7 @@ final class Roster {
         return members.values().stream().allMatch(member -> member.knows(protocol));
     }
 
-    /** Of the protocols that all know, the one most members like best. */
+    /** Of the protocols that all members support, the one that most prefer. */
     @Nullable
     String favouriteProtocol() {
         Map<String, Long> votes = members.values().stream()
@@ -135,7 +135,7 @@ final class Roster {
                 .orElse(null);
     }
 
-    /** What {@link #favouriteProtocol} would be if {@code by} stood where {@code former} stands. */
+    /** The result of {@link #favouriteProtocol} if {@code by} replaced {@code former}. */
     @Nullable
     String favouriteProtocolWith(Member former, Member by) {
         replace(former, by);
@@ -164,7 +164,7 @@ final class Roster {
         return !pending.isEmpty();
     }
 
-    /** True if an id was given up. */
+    /** Removes expired pending member ids; true if there were any. */
     boolean giveUpPending(long nowMillis) {
         return pending.values().removeIf(until -> until <= nowMillis);
     }

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one request of a share group's members: one joins, is there or leaves, and hears what it is to read. Nobody gives
- * anything up before another one gets it, so that each heartbeat brings its sender to the target at once.
+ * Handles ShareGroupHeartbeat: a member joins, stays or leaves, and receives its assignment. Partitions need not be
+ * revoked first, so one heartbeat takes its sender to the target.
  */
 final class ShareHeartbeats {
 
@@ -120,7 +120,7 @@ final class ShareHeartbeats {
         out.emit(new ShareMemberRemoved(member.id(), now));
     }
 
-    /** Those whose sessions have ended are members no more. */
+    /** Removes members whose session has expired. */
     void timePassed(long now) {
         List<String> reasons = new ArrayList<>();
         for (ShareMember member : state.shares().list()) {
@@ -134,7 +134,7 @@ final class ShareHeartbeats {
         timeline.endIfSettled(now);
     }
 
-    /** Nobody may come for long, while topics go. */
+    /** Checks for deleted topics, because there may be no heartbeat for a long time. */
     void sweep(long now) {
         targets.review(now);
     }

@@ -4,12 +4,12 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.GroupConfig;
 
 /**
- * The same for members of share groups.
+ * Limits for members of share groups.
  *
- * @param heartbeatMillis what members are told to say something within, at most
- * @param heartbeatPerMemberMillis the same for each member there is: fewer come more often, since one hears only when it
- *     comes what others have left to it
- * @param soonestHeartbeatMillis nobody is told to come more often
+ * @param heartbeatMillis the maximum heartbeat interval
+ * @param heartbeatPerMemberMillis the heartbeat interval per member in the group. Small groups beat more often, because
+ *     a member learns of released partitions only from a heartbeat
+ * @param soonestHeartbeatMillis the minimum heartbeat interval
  */
 public record ShareLimits(
         int sessionTimeoutMillis,
@@ -18,13 +18,13 @@ public record ShareLimits(
         int soonestHeartbeatMillis,
         int membersMax) {
 
-    /** When a member is to come back. */
+    /** The heartbeat interval for a group of this size. */
     int heartbeatMillis(int members) {
         long shared = Math.max(soonestHeartbeatMillis, (long) heartbeatPerMemberMillis * members);
         return (int) Math.min(heartbeatMillis, shared);
     }
 
-    /** With what the group has set for itself. */
+    /** Applies the group's own settings. */
     ShareLimits with(GroupConfig group) {
         if (group.own().isEmpty()) return this;
         return new ShareLimits(

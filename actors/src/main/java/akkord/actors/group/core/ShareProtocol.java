@@ -5,7 +5,7 @@ import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.metadata.MetadataImage;
 import java.util.function.Supplier;
 
-/** What a share group needs besides its state; made when it is first needed. */
+/** The components of a share group, created when it first needs them. */
 final class ShareProtocol {
 
     final Liveness liveness = new Liveness();

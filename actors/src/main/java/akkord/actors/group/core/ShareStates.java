@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A share group as others are told of it, and of which partitions it keeps state. */
+/** Describes a share group, and changes the set of partitions for which it keeps state. */
 final class ShareStates {
 
     private static final byte[] NOTHING = {};
@@ -53,7 +53,7 @@ final class ShareStates {
                 false);
     }
 
-    /** Without what they read: the classic protocol has no words for it. */
+    /** The members without subscriptions and assignments, which the classic protocol cannot express. */
     List<DescribedMember> classicMembers() {
         return state.shares().all().stream()
                 .map(member -> new DescribedMember(
@@ -66,7 +66,7 @@ final class ShareStates {
                 .toList();
     }
 
-    /** @param only null: of all partitions */
+    /** @param only null for all partitions */
     void describe(@Nullable TopicIdPartition only, Consumer<GroupReply.SharesDescribed> to) {
         Refusal why = typeProblem();
         if (why != null) out.answer(to, GroupReply.SharesDescribed.refused(why));
@@ -82,7 +82,7 @@ final class ShareStates {
                             null, state.phase(), List.of(), state.shares().isLater(only)));
     }
 
-    /** Makes the group if there is none. */
+    /** Creates the group if it does not exist. */
     void keep(GroupRequest.KeepShares keep, Consumer<GroupReply.SharesChanged> to) {
         Refusal why = state.exists() ? changeProblem() : null;
         if (why == null) out.emit(new SharesKept(keep.partitions(), keep.metadataVersion()));

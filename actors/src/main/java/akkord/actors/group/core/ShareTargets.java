@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
-/** Decides who is to read what, whenever members, their wishes or the topics have changed. Each time is an epoch. */
+/**
+ * Computes a share group's target assignment whenever members, subscriptions or topics change. Each target starts a new
+ * group epoch.
+ */
 final class ShareTargets {
 
     private static final int TOPICS_TOLD_MAX = 5;
@@ -37,7 +40,11 @@ final class ShareTargets {
         this.metadata = metadata;
     }
 
-    /** Members are not who they were, or want something else. @param reasons at least one */
+    /**
+     * Computes a new target after a change of members or subscriptions.
+     *
+     * @param reasons at least one
+     */
     void renew(List<String> reasons, long nowMillis) {
         reasons.forEach(reason -> timeline.begin(reason, nowMillis));
         MetadataImage image = metadata.get();
@@ -45,7 +52,7 @@ final class ShareTargets {
         setTarget(image, wanted(image));
     }
 
-    /** Looks whether topics are what they were, unless that was looked at already. */
+    /** Computes a new target if a new metadata image changes the subscribed topics. */
     void review(long nowMillis) {
         MetadataImage image = metadata.get();
         ConsumerTarget former = state.shares().target();
@@ -59,7 +66,7 @@ final class ShareTargets {
         dropGone(image);
     }
 
-    /** No state is kept of a topic that is no more: its id never comes again. */
+    /** Drops the state of deleted topics, whose ids are never reused. */
     private void dropGone(MetadataImage image) {
         ShareGroup group = state.shares();
         if (image.version() < group.keptVersion()) return;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.SortedSet;
 
 /**
- * The rebalances of a share group. One ends when everybody has heard what it is to read, and a
- * partition has a pause while nobody is known to read it.
+ * Tracks the rebalances of a share group. A rebalance ends when all members have received their assignments. A
+ * partition is paused while no member has it assigned.
  */
 final class ShareTimeline {
 
@@ -36,7 +36,6 @@ final class ShareTimeline {
         timeline.begin(reason, nowMillis);
     }
 
-    /** There is a new target. */
     void targetChanged() {
         names.learn(state.shares().target());
         timeline.owned(readers());
@@ -68,7 +67,7 @@ final class ShareTimeline {
         timeline.paused(names.named(readByNobodyElse(member, TopicIdPartitions.each(member.assigned()))), sinceMillis);
     }
 
-    /** A member has heard what it is to read now. */
+    /** Records that a member has received a new assignment. */
     void moved(ShareMember before, ShareMember after, long nowMillis) {
         SortedSet<TopicIdPartition> lost = TopicIdPartitions.each(before.assigned());
         lost.removeAll(TopicIdPartitions.each(after.assigned()));

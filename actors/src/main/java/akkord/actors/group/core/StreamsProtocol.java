@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What the rules of streams groups lead to, as events and effects of the group. */
+/** Translates the results of the streams rules into the group's events and effects. */
 final class StreamsProtocol implements StreamsPort, StreamsPort.Timeline {
 
     private final GroupState state;

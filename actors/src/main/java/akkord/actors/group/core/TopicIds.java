@@ -8,12 +8,12 @@ import java.util.Collection;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Partitions by the names that members of the classic protocol know, as the coordinator knows them. */
+/** Converts the topic names of the classic protocol to topic ids. */
 final class TopicIds {
 
     private TopicIds() {}
 
-    /** Without those of topics that are not there. */
+    /** Omits partitions of unknown topics. */
     static SortedSet<TopicIdPartition> of(Collection<TopicPartition> named, MetadataImage image) {
         SortedSet<TopicIdPartition> known = new TreeSet<>();
         for (TopicPartition each : named)

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What the topics of a group's targets are called, for those who are told of them. */
+/** The names of the topics in a group's targets, for log lines and classic assignments. */
 final class TopicNames {
 
     private final Map<TopicId, String> names = new HashMap<>();
@@ -22,7 +22,7 @@ final class TopicNames {
         target.topics().forEach(topic -> names.put(topic.id(), topic.name()));
     }
 
-    /** Forgets those of former targets. */
+    /** Removes the names of topics that are not in {@code target}. */
     void keepOnly(ConsumerTarget target) {
         Set<TopicId> used = target.topics().stream().map(SubscribedTopic::id).collect(Collectors.toSet());
         names.keySet().retainAll(used);

@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offsets committed in transactions: to which one they belong, and what becomes of them at its end.
+ * Handles transactional offset commits: finds their transaction, and commits or discards them when it ends.
  *
- * <p>A coordinator has the group on record before it says that it is part of a transaction, and ends the transaction here before the
- * next one begins. So what it answers is true, unless the end has overtaken the answer: that alone must be remembered, and
- * only while an answer is awaited.
+ * <p>The transaction coordinator persists the group as a participant before it replies, and ends a transaction here
+ * before it begins the next. Its reply is therefore valid unless the end marker has overtaken it, so ended transactions
+ * are tracked only while a reply is outstanding.
  */
 final class TransactionalCommits {
 
@@ -29,9 +29,9 @@ final class TransactionalCommits {
     private final Map<Long, Asked> asked = new HashMap<>();
 
     /**
-     * A coordinator has been asked for a producer.
+     * The outstanding verification requests for one producer.
      *
-     * @param questions that it has not answered
+     * @param questions their number
      * @param lastEnded the latest transaction that has ended since the first of them
      */
     private record Asked(int questions, int lastEnded) {}
@@ -50,7 +50,7 @@ final class TransactionalCommits {
         out.verify(commit);
     }
 
-    /** Whether no answer is awaited. */
+    /** Whether no verification is outstanding. */
     boolean isQuiet() {
         return asked.isEmpty();
     }
@@ -70,8 +70,9 @@ final class TransactionalCommits {
     }
 
     /**
-     * What was sent in a transaction that has ended since. A producer that stays in its epoch does not say in which one it has
-     * sent it, and begins the next one only when the last has ended here: so it must ask again.
+     * Refuses a commit whose transaction has ended during verification. A producer that keeps its epoch across
+     * transactions does not say which one a commit belongs to. It begins the next only after the last has ended here,
+     * so it must retry.
      */
     private static @Nullable Refusal lateness(UnverifiedCommit commit, int transaction, int lastEnded) {
         if (lastEnded == TransactionNumber.NONE) return null;
@@ -99,7 +100,7 @@ final class TransactionalCommits {
         out.answer(to, new GroupReply.TransactionEnded(null));
     }
 
-    /** Not if it is the end of an earlier one, said again. */
+    /** False for a repeated marker of an earlier transaction. */
     private static boolean ends(TransactionMarker marker, PendingOffsets.Transaction open) {
         return marker.transaction() == TransactionNumber.NONE
                 ? open.epoch() <= marker.epoch()

@@ -7,10 +7,10 @@ import akkord.protocol.transaction.TransactionalProducer;
 import java.util.function.Consumer;
 
 /**
- * Offsets committed in a transaction, and only its coordinator knows in which.
+ * A transactional offset commit whose transaction the transaction coordinator has yet to identify.
  *
  * @param epoch of the producer
- * @param to answered when they wait for the transaction's end, or are refused
+ * @param to receives the reply once the offsets are pending or refused
  */
 public record UnverifiedCommit(
         CommitOffsets commit,
@@ -19,7 +19,7 @@ public record UnverifiedCommit(
         short epoch,
         Consumer<GroupReply.OffsetsCommitted> to) {
 
-    /** What the coordinator is to be asked. */
+    /** The request to the transaction coordinator. */
     public AddGroup question(String group) {
         return new AddGroup(producerId, epoch, group, !producer.joins());
     }
