@@ -5,7 +5,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.share.ShareCommand;
 import akkord.protocol.share.ShareReply;
 
-/** What those hear who wait for an answer of a keeper when it ends. */
+/** The replies to pending requests when a keeper stops. */
 final class KeeperStopRefusals {
 
     private static final Refusal MOVED = new Refusal(
@@ -13,7 +13,7 @@ final class KeeperStopRefusals {
 
     private KeeperStopRefusals() {}
 
-    /** What only reads is not refused, nor who waits for something to come: they have a patience of their own. */
+    /** Reads and waits for available records get no refusal: their senders have their own timeouts. */
     static void refuse(ShareCommand command) {
         if (command instanceof ShareCommand.Acquire acquire) acquire.replyTo().tell(ShareReply.Acquired.refused(MOVED));
         else if (command instanceof ShareCommand.AcquireRest acquire)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says once what is wrong with the dead letters of a share-partition, and again when it is something else or for long. */
+/** Logs the dead-letter failures of a share-partition. The same failure is logged again only after ten minutes. */
 final class LetterLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(LetterLog.class);
@@ -26,7 +26,7 @@ final class LetterLog {
         this.key = key;
     }
 
-    /** @param due how many offsets wait now */
+    /** @param due the number of offsets that still wait to be copied */
     void copied(Copied copied, long due, long nowMillis) {
         Refusal why = copied.why();
         if (why == null) {

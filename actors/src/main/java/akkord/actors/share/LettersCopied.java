@@ -2,5 +2,9 @@ package akkord.actors.share;
 
 import akkord.protocol.share.DeadLetters.Copied;
 
-/** What has become of a copy of dead letters. @param copy its number */
+/**
+ * The result of copying dead letters.
+ *
+ * @param copy the number of the copy request
+ */
 record LettersCopied(int copy, Copied copied) {}

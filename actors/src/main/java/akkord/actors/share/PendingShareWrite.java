@@ -7,7 +7,7 @@ import akkord.protocol.share.ShareReply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the core has decided and the journal does not have yet, with what may be done once it has. */
+/** The core's events that are not persisted yet, and the effects to run after the write. */
 final class PendingShareWrite {
 
     private final List<ShareEvent> events = new ArrayList<>();
@@ -20,7 +20,7 @@ final class PendingShareWrite {
         }
     }
 
-    /** Changes that follow each other become one. */
+    /** Merges consecutive {@link Changed} events. */
     private void add(ShareEvent event) {
         int end = events.size() - 1;
         if (end >= 0 && event instanceof Changed next && events.get(end) instanceof Changed before)
@@ -28,7 +28,7 @@ final class PendingShareWrite {
         else events.add(event);
     }
 
-    /** What is to be written, in order; it is the caller's now. */
+    /** Removes and returns the pending events, in order. */
     List<ShareEvent> takeEvents() {
         List<ShareEvent> taken = List.copyOf(events);
         events.clear();

@@ -18,14 +18,15 @@ import akkord.protocol.share.ShareKey;
 import java.util.List;
 
 /**
- * A share-partition in its journal: has the core decide, and does what follows once that is on record. A keeper has the journal confirm
- * that it has no successor before it reports its position, and at least once a second while it hands out records.
+ * Connects a share-partition's core to the journal: passes commands to the core, persists its events and then runs its
+ * effects. A keeper has the journal confirm that it has no successor before it reports its position, and at least once
+ * a second while it hands out records.
  *
- * <p>One whose records nobody has, and that nobody asks, is put to sleep, with one snapshot in the journal and hardly an event.
+ * <p>A keeper without acquired records or recent requests takes a snapshot and passivates.
  */
 final class PersistentShare implements Decider<ShareEvent, ShareCore> {
 
-    /** A write that takes so long has kept members from acknowledging. */
+    /** A write this slow has delayed the members' acknowledgements. */
     private static final long SLOW_WRITE_MILLIS = 1_000;
 
     /** How long a write or confirmation rules out a successor. Far less than the cluster takes to remove a node. */
@@ -41,16 +42,16 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
     private final ShareCommands commands;
     private final LetterLog letterLog;
 
-    /** As they were when the last message came. */
+    /** Refreshed for each batch of messages. */
     private ShareLimits limits;
 
     private boolean recovering = true;
     private boolean lastWasParked;
     private long trustedUntilMillis;
-    /** Whether the journal has anything of it. */
+    /** Whether the journal has events or a snapshot of this share-partition. */
     private boolean stored;
 
-    /** @param passivate asks that the share-partition be told {@link ShareCommand.Stop} */
+    /** @param passivate asks the shard to send {@link ShareCommand.Stop} to this actor */
     PersistentShare(Self self, ShareContext context, ShareKey key, Runnable passivate) {
         this.self = self;
         this.context = context;
@@ -97,7 +98,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
     public void recovered(ShareCore state) {
         recovering = false;
         core.recovered(now());
-        // at once where a former keeper has died before its dead letters were in their topic
+        // fires at once if the previous keeper died with dead letters still to copy
         wakeInTime();
         checkIdleLater();
     }
@@ -152,15 +153,15 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
         else unwritten.add(park());
     }
 
-    /** The occasion for a snapshot, so that it is all that is kept. */
+    /** Triggers a snapshot, so that the journal can delete the events. */
     private List<ShareEffect> park() {
         return List.of(new ShareEffect.Persist(new Parked(now())));
     }
 
-    /** What members have they still have where it is kept next. */
+    /** The final write. It persists the record locks for the next keeper. */
     private DecidedWrite<ShareEvent> last() {
         unwritten.add(core.handOver());
-        // the next one copies what is due: nobody would be here to hear that it is done
+        // the next keeper copies the due dead letters, because this one would not receive the result
         List<ShareEffect> afterwards = unwritten.takeAfterwards().stream()
                 .filter(effect -> !(effect instanceof ShareEffect.CopyLetters))
                 .toList();

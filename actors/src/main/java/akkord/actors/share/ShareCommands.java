@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** What each kind of command asks of the core. */
+/** Dispatches each command to the core. */
 final class ShareCommands {
 
     private final Map<Class<?>, Function<ShareCommand, List<ShareEffect>>> table = new HashMap<>();
@@ -88,7 +88,7 @@ final class ShareCommands {
         return List.of();
     }
 
-    /** What came after the order to stop is answered by nobody, and asked again. */
+    /** Whether a stop command has arrived. Commands in later batches are not executed, and their senders retry. */
     boolean isStopping() {
         return stopping;
     }

@@ -7,11 +7,12 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * What the keepers of a node are given.
+ * The dependencies shared by a node's keepers.
  *
- * @param limits of a share-partition, as they are now
- * @param clock milliseconds since 1970, which never go back while the node runs
- * @param letters told of what nobody gets any more, once that is on record
+ * @param limits the current limits of a share-partition
+ * @param clock epoch milliseconds, monotonic while the node runs
+ * @param letters copies rejected and undeliverable records to the dead-letter topic, after they are persisted as
+ *     archived
  */
 public record ShareContext(
         ShareSettings settings, Function<ShareKey, ShareLimits> limits, LongSupplier clock, DeadLetters letters) {}

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The keeper of one share-partition, as others see it: what is asked while {@link PersistentShare} writes waits. */
+/** Creates the keeper actor of one share-partition. Commands are queued while {@link PersistentShare} writes. */
 public final class ShareKeeper {
 
-    /** The entity type, and the first part of what the journal calls a share-partition. */
+    /** The entity type, and the prefix of a share-partition's persistence id. */
     public static final String TYPE = "share";
 
     private static final char SEPARATOR = '|';
@@ -26,12 +26,12 @@ public final class ShareKeeper {
 
     private ShareKeeper() {}
 
-    /** What the journal calls it. The group comes last, since it may hold any character. */
+    /** The group comes last, because its name may contain any character. */
     static String persistenceId(ShareKey key) {
         return PREFIX + key.partition() + SEPARATOR + key.group();
     }
 
-    /** The reverse of {@link #persistenceId}; null: it is the id of something else. */
+    /** The reverse of {@link #persistenceId}; null if the id is not a share-partition's. */
     public static @Nullable ShareKey keyOf(String persistenceId) {
         if (!persistenceId.startsWith(PREFIX)) return null;
         int group = persistenceId.indexOf(SEPARATOR, PREFIX.length());
@@ -39,7 +39,7 @@ public final class ShareKeeper {
         return new ShareKey(persistenceId.substring(group + 1), TopicIdPartition.parse(partition));
     }
 
-    /** @param passivate asks that this actor be told {@link ShareCommand.Stop} */
+    /** @param passivate asks the shard to send {@link ShareCommand.Stop} to this actor */
     public static Behavior<ShareCommand> create(
             ShareContext context, ShareKey key, Consumer<ActorRef<ShareCommand>> passivate) {
         Gatherer.Bounds bounds = new Gatherer.Bounds(

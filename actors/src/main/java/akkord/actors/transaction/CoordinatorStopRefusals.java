@@ -5,7 +5,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionReply;
 
-/** What those hear who wait for an answer of a transactional id's coordinator when it ends. */
+/** The replies to pending requests when a transaction coordinator stops. */
 final class CoordinatorStopRefusals {
 
     private static final Refusal STOPPED = new Refusal(
@@ -14,7 +14,7 @@ final class CoordinatorStopRefusals {
 
     private CoordinatorStopRefusals() {}
 
-    /** What only reads is not refused: it is asked for with a short patience. */
+    /** Reads get no refusal: their senders use a short timeout. */
     static void refuse(TransactionCommand command) {
         if (command instanceof TransactionCommand.InitProducer init)
             init.replyTo().tell(TransactionReply.ProducerGiven.refused(STOPPED));

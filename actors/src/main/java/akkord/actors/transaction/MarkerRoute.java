@@ -6,14 +6,14 @@ import akkord.protocol.transaction.MarkersAnswered;
 import akkord.protocol.transaction.TransactionMarker;
 import java.util.List;
 
-/** The way to whoever is part of a transaction, wherever that is. Any thread. */
+/** Routes transaction markers to partitions and groups on any node. Thread-safe. */
 @FunctionalInterface
 public interface MarkerRoute {
 
     /**
-     * Has them told how the transaction ends, all at once.
+     * Sends the marker to all participants in parallel.
      *
-     * @param replyTo hears of some after the others, or of nobody where a message or a node is lost
+     * @param replyTo may receive several partial replies, or none if a message or a node is lost
      */
     void send(
             TransactionMarker marker,

@@ -21,10 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transactional id in its journal: has the core decide, and does what follows once that is on record.
+ * Connects a transactional id's core to the journal: passes commands to the core, persists its events and then runs its
+ * effects.
  *
- * <p>One that nobody uses is put to sleep. One that has something open never is: where its shard moves, or its node is lost, another
- * coordinator goes on with it, though nobody asks.
+ * <p>An idle id is passivated, but never with an unfinished transaction. If its shard moves or its node is lost,
+ * another coordinator is started without waiting for a request.
  */
 final class PersistentTransaction implements Decider<TransactionEvent, TransactionCore> {
 
@@ -39,15 +40,19 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
             new UnansweredRequests<>(CoordinatorStopRefusals::refuse);
     private final TransactionCommands commands;
     private boolean recovering = true;
-    /** Whether the journal has anything of it. */
+    /** Whether the journal has events or a snapshot of this id. */
     private boolean stored;
 
     private boolean handedOver;
 
-    /** What has become of the question for a producer id. @param id -1: there was none to be had */
+    /**
+     * The controller's reply to a request for a producer id.
+     *
+     * @param id -1 if the request failed
+     */
     record ProducerIdAnswered(long id) {}
 
-    /** @param passivate asks that this actor be told {@link TransactionCommand.Stop} */
+    /** @param passivate asks the shard to send {@link TransactionCommand.Stop} to this actor */
     PersistentTransaction(Self self, TransactionContext context, String transactionalId, Runnable passivate) {
         this.self = self;
         this.context = context;
@@ -93,7 +98,10 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
         return stored && core.state().phase() == TransactionPhase.DEAD;
     }
 
-    /** Also when the journal has failed: what is open would stay so as long as nobody asks. */
+    /**
+     * Schedules a restart after a failure, such as the journal's. An unfinished transaction would otherwise stay open
+     * until the next request.
+     */
     @Override
     public void stopped() {
         unanswered.refuseAll();
@@ -141,7 +149,10 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
                 .toList();
     }
 
-    /** What is open is nobody's business now who would ask. */
+    /**
+     * The final write. It wakes the next coordinator if a transaction is unfinished, because no request may come to do
+     * so.
+     */
     private DecidedWrite<TransactionEvent> last(List<TransactionEffect> effects) {
         effects.addAll(core.handOver());
         return DecidedWrite.last(events(effects), () -> {

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
-/** What each kind of command asks of the core. One table for all transactional ids: there may be many. */
+/** Dispatches each command to the core. The table is static because there may be many transactional ids. */
 final class TransactionCommands {
 
     private static final Map<Class<?>, BiFunction<TransactionCommands, TransactionCommand, List<TransactionEffect>>>
@@ -81,7 +81,7 @@ final class TransactionCommands {
         return List.of();
     }
 
-    /** What came after the order to stop is answered by nobody, and asked again. */
+    /** Whether a stop command has arrived. Commands in later batches are not executed, and their senders retry. */
     boolean isStopping() {
         return stopping;
     }

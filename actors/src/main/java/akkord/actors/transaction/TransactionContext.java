@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the coordinators of a node are given.
+ * The dependencies shared by a node's transaction coordinators.
  *
- * @param clock milliseconds since 1970, which never go back while the node runs
- * @param producerIds gives one that nobody had
- * @param directory told what concerns the transactional id of that name
- * @param wakeElsewhere has that id looked after by whoever coordinates it next
- * @param wakeLater the same, when a coordinator has failed and the next one would at once
+ * @param clock epoch milliseconds, monotonic while the node runs
+ * @param producerIds allocates an unused producer id
+ * @param directory sends a command to the directory of the named transactional id
+ * @param wakeElsewhere starts the next coordinator of the named id
+ * @param wakeLater the same after a delay, for a failure that an immediate restart would repeat
  */
 public record TransactionContext(
         int nodeId,

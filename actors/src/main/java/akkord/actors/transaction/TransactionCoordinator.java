@@ -11,10 +11,13 @@ import akkord.protocol.transaction.TransactionDirectoryCommand;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The coordinator of one transactional id, as others see it: what is asked while {@link PersistentTransaction} writes waits. */
+/**
+ * Creates the coordinator actor of one transactional id. Commands are queued while {@link PersistentTransaction}
+ * writes.
+ */
 public final class TransactionCoordinator {
 
-    /** The entity type, and the first part of what the journal calls a transactional id. */
+    /** The entity type, and the prefix of a transactional id's persistence id. */
     public static final String TYPE = "transaction";
 
     private static final Gatherer.Kinds<TransactionCommand> KINDS = new Gatherer.Kinds<>(
@@ -27,12 +30,11 @@ public final class TransactionCoordinator {
 
     private TransactionCoordinator() {}
 
-    /** What the journal calls it. */
     static String persistenceId(String transactionalId) {
         return TYPE + "|" + transactionalId;
     }
 
-    /** @param passivate asks that this actor be told {@link TransactionCommand.Stop} */
+    /** @param passivate asks the shard to send {@link TransactionCommand.Stop} to this actor */
     public static Behavior<TransactionCommand> create(
             TransactionContext context, String transactionalId, Consumer<ActorRef<TransactionCommand>> passivate) {
         Gatherer.Bounds bounds = new Gatherer.Bounds(

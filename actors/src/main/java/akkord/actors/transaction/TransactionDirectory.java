@@ -27,27 +27,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which transactional ids there are: a share of all, by their names. It knows which of them are in use, so that their coordinators can
- * be woken elsewhere when a node is lost: what they have open must not stay so because nobody asks.
+ * Lists a subset of all transactional ids, chosen by name, and which of them are in use. When a node is lost, it
+ * restarts their coordinators, so that open transactions end even if no request arrives.
  */
 public final class TransactionDirectory implements Decider<EntriesChanged, Entries> {
 
-    /** The entity type, and the first part of what the journal calls a directory. */
+    /** The entity type, and the prefix of a directory's persistence id. */
     public static final String TYPE = "transaction-directory";
 
     private static final Gatherer.Kinds<TransactionDirectoryCommand> KINDS =
             new Gatherer.Kinds<>(TransactionDirectoryCommand.class, Set.of(), TransactionDirectoryCommand.Stop.STOP);
 
-    /** All nodes see that one is lost, more than once. */
+    /** Limits the wake-ups, because every node reports a lost node, more than once. */
     private static final long WAKE_INTERVAL_MILLIS = 1_000;
 
     private final Consumer<String> wake;
     private long wokenMillis;
 
-    /** New ones, and those that are not what they were; phase DEAD: no more. */
+    /** Added and changed entries. The phase DEAD removes an entry. */
     record EntriesChanged(List<DirectoryEntry> entries) implements TransactionPersisted {}
 
-    /** By transactional id. Changes in place: a directory's actor has it for itself, and the journal is given a copy. */
+    /** By transactional id. Mutable: only the directory's actor uses it, and snapshots get a copy. */
     record Entries(Map<String, DirectoryEntry> byId) implements TransactionPersisted {
 
         Entries copy() {
@@ -59,12 +59,13 @@ public final class TransactionDirectory implements Decider<EntriesChanged, Entri
         this.wake = wake;
     }
 
-    /** @param wake has the coordinator of that transactional id look after what is open */
+    /** @param wake starts the coordinator of the named transactional id, so that it finishes its transaction */
     public static Behavior<TransactionDirectoryCommand> create(
             String id, TransactionSettings settings, Consumer<String> wake) {
         Gatherer.Bounds bounds =
                 new Gatherer.Bounds(settings.waitingMax(), settings.commandsPerWriteMax(), settings.stopTimeout());
-        // coordinators say again what was not confirmed, and whoever wants a list asks again
+        // dropped commands need no refusal: coordinators repeat unconfirmed announcements, and list requests are
+        // retried
         return Journaled.create(
                 PersistenceId.of(TYPE, id),
                 settings.directorySnapshotEvery(),
@@ -99,8 +100,9 @@ public final class TransactionDirectory implements Decider<EntriesChanged, Entri
     }
 
     /**
-     * Whoever ran where this directory did may have ended with it, and when all nodes have, nobody is left who would miss them: what
-     * was committed would not be seen, and what is open hold up all readers, until somebody asks.
+     * Wakes all ids in use. Their coordinators may have stopped with this directory's node, and after a full restart no
+     * node reports the loss. Until the next request, commits would stay invisible and open transactions would block
+     * readers.
      */
     @Override
     public void recovered(Entries state) {

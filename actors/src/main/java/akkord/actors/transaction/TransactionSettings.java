@@ -19,7 +19,7 @@ public record TransactionSettings(
         int directorySnapshotEvery,
         Duration stopTimeout) {
 
-    /** With what the node's file says under Kafka's names. */
+    /** Combines these settings with the node's Kafka-named settings. */
     public TransactionLimits limits(BrokerSettings broker) {
         return new TransactionLimits(
                 broker.integer("transaction.max.timeout.ms"),

@@ -1,8 +1,8 @@
 /**
- * Transactional ids as actors. {@link akkord.actors.transaction.TransactionCoordinator} is the shell around {@code core}, one for each
- * id, event-sourced: it persists what the core decides, then answers, and has markers sent. {@link
- * akkord.actors.transaction.TransactionDirectory} remembers which ids there are, and which of them may have a transaction open.
- * Knows the protocol; knows neither doors, nor on which node it was started or why.
+ * Transactional ids as actors. {@link akkord.actors.transaction.TransactionCoordinator} is the event-sourced shell
+ * around {@code core}, one for each id: it persists the core's events, then replies and sends markers. {@link
+ * akkord.actors.transaction.TransactionDirectory} lists the ids, and which of them may have an open transaction.
+ * Depends on the protocol, but not on the doors or on the placement of actors.
  */
 @NullMarked
 package akkord.actors.transaction;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What members say about what they have: all of a request counts, or nothing. */
+/** Applies members' acknowledgements. A request is applied completely or not at all. */
 final class Acknowledgement {
 
     private final ShareState state;
@@ -25,10 +25,10 @@ final class Acknowledgement {
         this.limits = limits;
     }
 
-    /** What a member has said of offsets that follow each other. */
+    /** Consecutive offsets with the same acknowledgement type. */
     private record Said(long first, long last, AckType type) {}
 
-    /** @return null when it counts */
+    /** @return the error, or null if the acknowledgements were applied */
     @Nullable
     Refusal acknowledge(String member, List<AckBatch> batches, long now) {
         Refusal malformed = AckRules.WITH_RENEWALS.check(batches);
@@ -56,7 +56,7 @@ final class Acknowledgement {
 
     private @Nullable Refusal problem(String member, List<Said> said) {
         for (Said each : said) {
-            // the log has lost it: nothing can be said about it any more, and nothing need be
+            // offsets below the start offset may have been deleted from the log, and need no acknowledgement
             if (state.hasBegun() && each.last() < inFlight.start()) continue;
             if (!state.hasBegun() || each.last() >= inFlight.end())
                 return ShareRefusals.neverGiven(each.first(), each.last());

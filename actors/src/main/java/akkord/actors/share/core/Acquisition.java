@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What a member may have: first what others have given up, then what nobody was given yet. */
+/** Acquires records for a member: first released ones, then those that were never delivered. */
 final class Acquisition {
 
     private final ShareState state;
@@ -41,7 +41,10 @@ final class Acquisition {
         return new Acquired(null, ranges, at.lockMillis(), state.startOffset());
     }
 
-    /** Of {@code rest}, which lies in a batch that the member is sent, what nobody has; not what must be handled with care. */
+    /**
+     * Acquires the free offsets in {@code rest}, the remainder of a batch that the member is sent anyway. Skips those
+     * that have reached {@link ShareLimits#carefulFrom}.
+     */
     Acquired acquireRest(String member, OffsetRange rest, long now) {
         ShareLimits at = limits.get();
         List<AcquiredRange> ranges = new ArrayList<>();
@@ -59,11 +62,15 @@ final class Acquisition {
     private void begin(ReadableLog readable, long beginAt) {
         if (!state.hasBegun() && beginAt != Acquire.UNKNOWN)
             out.emit(new Begun(Math.max(readable.start(), Math.min(beginAt, readable.end()))));
-        // what the log has lost nobody can read, so that it would be in the way for good
+        // records deleted from the log cannot be read, and would block the start offset forever
         if (state.hasBegun() && readable.start() > inFlight.start()) out.emit(new StartMoved(readable.start()));
     }
 
-    /** @return how many more the member may have */
+    /**
+     * Acquires released records.
+     *
+     * @return how many more records the member may acquire
+     */
     private long again(
             String member,
             ReadableLog readable,
@@ -89,12 +96,12 @@ final class Acquisition {
         return left;
     }
 
-    /** The last time alone. */
+    /** How many records to redeliver together: half of the range, or a single one in the last attempt. */
     private static long part(Stretch stretch, ShareLimits at) {
         return at.isLastDelivery(stretch.deliveries()) ? 1 : Math.max(1, stretch.count() / 2);
     }
 
-    /** The limit has been lowered since it was delivered. */
+    /** Archives a range that exceeds the delivery limit because the limit was lowered after its last delivery. */
     private void giveUp(Stretch stretch) {
         Changes changes = release.changes();
         changes.giveUp(stretch, Cause.DELIVERED_TOO_OFTEN);
@@ -112,7 +119,7 @@ final class Acquisition {
         else ranges.add(new AcquiredRange(stretch.first(), stretch.last(), count));
     }
 
-    /** How many offsets may be given to somebody for the first time. */
+    /** How many offsets can be acquired for their first delivery. */
     private long untouched(ReadableLog readable, ShareLimits at) {
         long room = at.recordLocksMax() - inFlight.locked();
         return Math.min(room, readable.end() - inFlight.end());

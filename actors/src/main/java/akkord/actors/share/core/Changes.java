@@ -6,7 +6,10 @@ import akkord.protocol.share.DeadLetter.Cause;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What one request changes, to become one event: also that a dead letter is due, so that none is without the other. */
+/**
+ * Collects the changes of one request in one event, so that archived offsets and their dead letters are persisted
+ * atomically.
+ */
 final class Changes {
 
     private final List<StoredStretch> stretches = new ArrayList<>();
@@ -30,7 +33,7 @@ final class Changes {
                 stretches, new StoredStretch(stretch.first(), stretch.last(), Phase.AVAILABLE, stretch.deliveries()));
     }
 
-    /** Nobody gets it any more, though nobody has accepted it. */
+    /** Archives a range that was not accepted, and queues its dead letter if the group has a dead-letter topic. */
     void giveUp(Stretch stretch, Cause cause) {
         done(stretch, Phase.ARCHIVED);
         if (!limits.wanted()) return;

@@ -3,9 +3,9 @@ package akkord.actors.share.core;
 import com.fasterxml.jackson.annotation.JsonFormat;
 
 /**
- * What a member has, as the journal keeps it where a keeper stops in good order.
+ * An acquired range, as it is persisted when a keeper stops gracefully.
  *
- * @param deliveries this one included
+ * @param deliveries the delivery count, including the current delivery
  */
 @JsonFormat(shape = JsonFormat.Shape.ARRAY)
 public record HeldStretch(long first, long last, int deliveries, String member, long lockUntilMillis) {}

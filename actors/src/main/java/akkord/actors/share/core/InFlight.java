@@ -9,21 +9,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become of the offsets a group was given, from the first that is not done with to the last it was given: each
- * of them is in one stretch, and neighbours that have come equally far are one stretch.
+ * The state of the offsets from the first unfinished one to the last delivered one. Each offset is in one range, and
+ * adjacent ranges with the same state are merged.
  */
 final class InFlight {
 
     private final NavigableMap<Long, Stretch> stretches = new TreeMap<>();
     private long start;
     private long end;
-    /** Below it nothing is available. */
+    /** No offset below this one is available. */
     private long availableFrom;
 
     /** How many offsets from the start to the end are archived. */
     private long archived;
 
-    /** Begins anew. */
+    /** Discards all ranges and restarts at {@code startOffset}. */
     void clear(long startOffset) {
         remove(stretches);
         start = startOffset;
@@ -31,12 +31,12 @@ final class InFlight {
         availableFrom = startOffset;
     }
 
-    /** All before is done with. */
+    /** The start offset. All earlier offsets are finished. */
     long start() {
         return start;
     }
 
-    /** The first offset nobody was given. */
+    /** The first offset that was never delivered. */
     long end() {
         return end;
     }
@@ -84,7 +84,7 @@ final class InFlight {
         return null;
     }
 
-    /** These offsets have come so far. Offsets before them that nobody was given become available. */
+    /** Sets the state of a range. Earlier offsets that were never delivered become available. */
     void put(Stretch stretch) {
         if (stretch.last() < start) return;
         if (stretch.first() > end) put(Stretch.available(end, stretch.first() - 1, 0));
@@ -119,7 +119,7 @@ final class InFlight {
         stretches.put(at, whole.within(at, whole.last()));
     }
 
-    /** What was before is done with, whoever has it. */
+    /** Drops all earlier offsets, even acquired ones. */
     void startAt(long offset) {
         if (offset <= start) return;
         cut(offset);
@@ -128,7 +128,7 @@ final class InFlight {
         end = Math.max(end, offset);
     }
 
-    /** The start moves on past what is done with. */
+    /** Advances the start offset past acknowledged and archived offsets. */
     void moveOn() {
         Map.Entry<Long, Stretch> first = stretches.firstEntry();
         while (first != null && first.getValue().phase().isDone()) {

@@ -5,8 +5,9 @@ import akkord.actors.share.core.ShareEvent.LettersDone;
 import java.util.function.Supplier;
 
 /**
- * When dead letters are copied: some at a time, and again after a while if that fails. A letter is due until its copy has
- * been acknowledged; who dies in between has it copied once more. None of this survives: a new core begins at once.
+ * Schedules the copying of dead letters: one batch at a time, with a backoff after a failure. A letter is due until its
+ * copy is acknowledged, so a crash in between copies it twice. This state is not persisted: a new core starts copying
+ * at once.
  */
 final class LetterCopies {
 
@@ -48,7 +49,7 @@ final class LetterCopies {
         notBeforeMillis = now + pauseMillis;
     }
 
-    /** What is under way is of letters that nobody waits for any more. */
+    /** Abandons the copy in progress, whose letters have been deleted. */
     void forget() {
         busy = false;
         notBeforeMillis = 0;

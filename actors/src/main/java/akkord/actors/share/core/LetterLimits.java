@@ -1,13 +1,14 @@
 package akkord.actors.share.core;
 
 /**
- * How a share-partition's dead letters are dealt with.
+ * The dead-letter limits of a share-partition.
  *
  * @param wanted whether the group has a dead-letter topic
- * @param waitingMax runs of offsets that may wait for their copy; what is given up beyond has no dead letter
- * @param perCopyMax offsets that are copied at a time
- * @param retryMinMillis the pause after a copy that failed; each further one is twice as long
- * @param retryMaxMillis the longest such pause
+ * @param waitingMax the maximum number of offset ranges that wait to be copied; further archived records get no dead
+ *     letter
+ * @param perCopyMax the maximum number of offsets in one copy request
+ * @param retryMinMillis the backoff after a failed copy, doubled after each further failure
+ * @param retryMaxMillis the maximum backoff
  */
 public record LetterLimits(boolean wanted, int waitingMax, int perCopyMax, long retryMinMillis, long retryMaxMillis) {
 

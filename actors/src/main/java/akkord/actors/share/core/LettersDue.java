@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Dead letters that are not in their topic yet, as far as is known; the oldest first. Survives. */
+/** The dead letters whose copy is not confirmed yet, oldest first. Persistent. */
 final class LettersDue {
 
     private final Deque<DeadLetter> due = new ArrayDeque<>();
 
-    /** Neighbours become one. */
+    /** Appends the letters and merges adjacent ranges. */
     void add(List<DeadLetter> letters) {
         for (DeadLetter letter : letters) {
             DeadLetter last = due.peekLast();
@@ -23,7 +23,7 @@ final class LettersDue {
         }
     }
 
-    /** The first {@code count} offsets are due no more. */
+    /** Removes the first {@code count} offsets. */
     void done(long count) {
         long left = count;
         while (left > 0 && !due.isEmpty()) {
@@ -33,7 +33,7 @@ final class LettersDue {
         }
     }
 
-    /** So many offsets, at most, from the oldest on. */
+    /** The oldest letters, with at most {@code countMax} offsets. */
     List<DeadLetter> first(long countMax) {
         List<DeadLetter> some = new ArrayList<>();
         long left = countMax;
@@ -45,7 +45,7 @@ final class LettersDue {
         return some;
     }
 
-    /** Runs of offsets. */
+    /** The number of offset ranges. */
     int size() {
         return due.size();
     }

@@ -1,14 +1,14 @@
 package akkord.actors.share.core;
 
-/** How far a group has come with an offset that it has been given before. */
+/** The delivery state of an in-flight offset. */
 public enum Phase {
-    /** For anybody. */
+    /** Any member can acquire it. */
     AVAILABLE,
-    /** A member has it, until it says what has become of it, or its time is over. */
+    /** Locked by a member until it is acknowledged or the lock expires. */
     ACQUIRED,
-    /** A member has done what is to be done. */
+    /** Accepted by a member. */
     ACKNOWLEDGED,
-    /** Given up: rejected, delivered too often, or there is no record. */
+    /** Never delivered again: it was rejected, reached the delivery limit, or has no record. */
     ARCHIVED;
 
     boolean isDone() {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** How offsets become free again, or are given up because they have been delivered too often. */
+/** Manages record locks. Released offsets become available again, or are archived at the delivery limit. */
 final class Release {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -15,7 +15,7 @@ final class Release {
     private final InFlight inFlight;
     private final ShareOutbox out;
     private final Supplier<ShareLimits> limits;
-    /** No lock ends before; locks that were let go may have made it too early. */
+    /** No lock expires before this time. It may be too early if locks were released. */
     private long nextDeadlineMillis = NEVER;
 
     Release(ShareState state, ShareOutbox out, Supplier<ShareLimits> limits) {
@@ -25,7 +25,7 @@ final class Release {
         this.limits = limits;
     }
 
-    /** The stretch is delivered, and its delivery was in vain. */
+    /** Ends a failed delivery: makes the range available, or archives it at the delivery limit. */
     void release(Stretch stretch, Changes changes) {
         if (stretch.deliveries() < limits.get().deliveriesMax()) changes.available(stretch);
         else changes.giveUp(stretch, Cause.DELIVERED_TOO_OFTEN);
@@ -45,7 +45,7 @@ final class Release {
         changes.emit();
     }
 
-    /** As if it had not been delivered. Not persisted, since the delivery was not, either. */
+    /** Undoes an acquisition, including its delivery count. Not persisted, because the acquisition was not. */
     void giveBack(String member, List<OffsetRange> ranges) {
         for (OffsetRange range : ranges)
             for (Stretch each : inFlight.over(range.first(), range.last()))
@@ -53,21 +53,22 @@ final class Release {
     }
 
     /**
-     * In a new leader epoch nobody has anything: a member cannot acknowledge what another leader gave it, and if that one
-     * has died, nobody else says so. As after a failure, the deliveries do not count. False for who leads no more.
+     * Checks the leader epoch; false if it is stale. A new epoch releases all locks: a member cannot acknowledge
+     * records from another leader, and a dead leader cannot release them. As after a crash, these deliveries are not
+     * counted.
      */
     boolean isLedIn(int epoch) {
         if (epoch > state.leaderEpoch()) state.beginEpoch(epoch);
         return epoch == state.leaderEpoch();
     }
 
-    /** From now on somebody has it. */
+    /** Records an acquired range and its lock expiry. */
     void lock(Stretch stretch) {
         inFlight.put(stretch);
         nextDeadlineMillis = Math.min(nextDeadlineMillis, stretch.lockUntilMillis());
     }
 
-    /** The clock of whoever kept it before may have been another one. */
+    /** Caps recovered locks at one lock duration, because the previous keeper's clock may differ. */
     void recovered(long now) {
         long latest = now + limits.get().lockMillis();
         for (Stretch each : state.held()) lock(each.lockedUntil(Math.min(each.lockUntilMillis(), latest)));

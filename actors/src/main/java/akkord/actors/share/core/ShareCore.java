@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One share-partition. Each method takes the time, which must not go back, and gives what is to be done; the core has
- * changed by then. One thread at a time.
+ * The state machine of one share-partition. Each method updates the state and returns the effects to run. The time
+ * passed in must not decrease. Not thread-safe.
  */
 public final class ShareCore {
 
@@ -34,7 +34,7 @@ public final class ShareCore {
     private final LetterCopies copies;
     private final Waiters waiters = new Waiters();
 
-    /** @param limits as they are now */
+    /** @param limits supplies the current limits */
     public ShareCore(Supplier<ShareLimits> limits) {
         this.limits = limits;
         release = new Release(state, out, limits);
@@ -43,31 +43,31 @@ public final class ShareCore {
         copies = new LetterCopies(state, out, limits);
     }
 
-    /** What the journal has, oldest first, on a new core. */
+    /** Applies a persisted event to a new core, oldest first. */
     public void replay(ShareEvent event) {
-        // who kept it since may have let others have it, and has left no word of that
+        // earlier locks are stale: a later keeper may have given the records to other members without persisting that
         state.loseHolds();
         state.apply(event);
     }
 
-    /** After the last event of the journal. */
+    /** Called after the last persisted event. */
     public void recovered(long nowMillis) {
         release.recovered(nowMillis);
     }
 
-    /** For so long nothing that members said was looked at: they have what they have for as much longer. */
+    /** Extends all locks by the time for which the keeper was blocked and could not handle acknowledgements. */
     public void heldUp(long millis) {
         release.heldUp(millis);
     }
 
-    /** Nothing is asked of this core any more; the next one goes on where it was. */
+    /** Persists the locks for the next keeper. The last call to this core. */
     public List<ShareEffect> handOver() {
         List<HeldStretch> held = state.held().stream().map(Stretch::held).toList();
         if (!held.isEmpty()) out.emit(new Held(held, state.leaderEpoch()));
         return out.drain();
     }
 
-    /** What members have, in the order of the offsets. */
+    /** The acquired ranges, in offset order. */
     List<Stretch> held() {
         return state.held();
     }
@@ -80,7 +80,7 @@ public final class ShareCore {
         return state.snapshot();
     }
 
-    /** @param beginAt where the group begins if it has not yet; {@code Acquire.UNKNOWN}: it does not begin */
+    /** @param beginAt the start offset if the group has none yet; {@code Acquire.UNKNOWN} leaves it unset */
     public List<ShareEffect> acquire(
             String member, ReadableLog readable, int recordsMax, long beginAt, Consumer<Acquired> to, long nowMillis) {
         int most = release.isLedIn(readable.leaderEpoch()) ? recordsMax : 0;
@@ -129,7 +129,7 @@ public final class ShareCore {
         return done(nowMillis);
     }
 
-    /** Whether there is nothing to be remembered of it. */
+    /** Whether the share-partition has no state to keep. */
     public boolean isForgotten() {
         return !state.hasBegun() && state.letters().all().isEmpty();
     }
@@ -144,22 +144,22 @@ public final class ShareCore {
     }
 
     /**
-     * What has become of a {@link ShareEffect.CopyLetters}.
+     * Reports the result of a {@link ShareEffect.CopyLetters}.
      *
-     * @param count so many offsets of it, from the first on, are in the dead-letter topic
-     * @param isStuck the rest had better wait
+     * @param count how many of its offsets, from the first, are in the dead-letter topic
+     * @param isStuck whether to back off before copying the rest
      */
     public List<ShareEffect> lettersCopied(int copy, long count, boolean isStuck, long nowMillis) {
         copies.copied(copy, count, isStuck, nowMillis);
         return done(nowMillis);
     }
 
-    /** Offsets that wait for their dead letter. */
+    /** The number of offsets that wait to be copied to the dead-letter topic. */
     public long lettersDue() {
         return state.letters().all().stream().mapToLong(DeadLetter::count).sum();
     }
 
-    /** Ends locks whose time is over, and begins to copy dead letters, also those of a former keeper. */
+    /** Releases expired locks and starts copying due dead letters, including those of a previous keeper. */
     public List<ShareEffect> timePassed(long nowMillis) {
         release.timePassed(nowMillis);
         return done(nowMillis);
@@ -170,7 +170,7 @@ public final class ShareCore {
         return Math.min(release.nextDeadlineMillis(), copies.nextDeadlineMillis());
     }
 
-    /** Whether no member has anything and no dead letter is to be written, so that nothing would be lost if it slept. */
+    /** Whether no records are acquired and no dead letters are due, so that the keeper can passivate. */
     public boolean isIdle() {
         return !copies.areUnderWay() && state.held().isEmpty();
     }

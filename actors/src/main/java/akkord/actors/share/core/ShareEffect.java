@@ -4,7 +4,7 @@ import akkord.protocol.share.DeadLetter;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What must be done because of a request, in this order: all events are persisted before anything else. */
+/** The effects of a request. They run in order, after all events have been persisted. */
 public sealed interface ShareEffect {
 
     record Persist(ShareEvent event) implements ShareEffect {}
@@ -18,10 +18,10 @@ public sealed interface ShareEffect {
     }
 
     /**
-     * These are to be written into the dead-letter topic, and {@link ShareCore#lettersCopied} is to be told what has become
-     * of that, whatever has.
+     * Copy these records to the dead-letter topic, and pass the result, even a failure, to {@link
+     * ShareCore#lettersCopied}.
      *
-     * @param copy its number
+     * @param copy the number of this request
      */
     record CopyLetters(int copy, List<DeadLetter> letters) implements ShareEffect {}
 
@@ -29,9 +29,9 @@ public sealed interface ShareEffect {
     record LettersLost(List<DeadLetter> letters, LossCause cause) implements ShareEffect {}
 
     enum LossCause {
-        /** As many wait as may. */
+        /** The queue of dead letters is full. */
         TOO_MANY_WAIT,
-        /** By order. */
+        /** The share-partition's state was deleted on request. */
         FORGOTTEN
     }
 }

@@ -5,20 +5,23 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What happened to a share-partition, as the journal keeps it. Holds results, never the rules that led to them. */
+/**
+ * The persisted events of a share-partition. They hold results, so replay does not depend on the rules that computed
+ * them.
+ */
 public sealed interface ShareEvent extends SharePersisted {
 
-    /** The group reads from here on: for the first time, or anew. Whatever it has said before is void. */
+    /** The start offset was initialized or reset. All earlier acknowledgements are discarded. */
     record Begun(long startOffset) implements ShareEvent {}
 
-    /** The log has lost what was before. */
+    /** The log has deleted the records before {@code startOffset}. */
     record StartMoved(long startOffset) implements ShareEvent {}
 
     /**
-     * These offsets have come so far, one after the other. The start moves on past what is done with.
+     * These offsets have changed state. The start offset advances past finished ones.
      *
-     * @param stretches in the order in which it happened
-     * @param letters dead letters that are due because of it; null: written by an older Akkord
+     * @param stretches in the order of the changes
+     * @param letters the dead letters that the changes caused; null in events of older versions
      */
     record Changed(
             List<StoredStretch> stretches,
@@ -29,7 +32,7 @@ public sealed interface ShareEvent extends SharePersisted {
             letters = StoredLetters.orNone(letters);
         }
 
-        /** As if both had happened at once. */
+        /** Merges this event and the next into one. */
         public Changed followedBy(Changed next) {
             List<StoredStretch> both = new ArrayList<>(stretches);
             next.stretches.forEach(each -> append(both, each));
@@ -39,7 +42,7 @@ public sealed interface ShareEvent extends SharePersisted {
             return new Changed(both, allLetters);
         }
 
-        /** Makes one of two that are neighbours and have come equally far. */
+        /** Appends a range, merged with the last one if it is adjacent and has the same state. */
         static void append(List<StoredStretch> to, StoredStretch next) {
             int end = to.size() - 1;
             if (end >= 0 && to.get(end).isContinuedBy(next))
@@ -48,17 +51,16 @@ public sealed interface ShareEvent extends SharePersisted {
         }
     }
 
-    /** Of the dead letters that are due, the first so many offsets are in their topic. */
+    /** The first {@code count} offsets of the due dead letters were copied to their topic. */
     record LettersDone(long count) implements ShareEvent {}
 
-    /** The group has never read the partition. */
+    /** The state was deleted, as if the group had never read the partition. */
     record Forgotten() implements ShareEvent {}
 
     /**
-     * The keeper stops in good order, and this is what members have: for whoever keeps it next. If anything follows, that
-     * one has forgotten it again.
+     * The locks at a graceful stop of the keeper, for its successor. Any later event invalidates them.
      *
-     * @param leaderEpoch in which they were given it
+     * @param leaderEpoch in which the records were acquired
      */
     record Held(List<HeldStretch> stretches, int leaderEpoch) implements ShareEvent {
 
@@ -67,6 +69,8 @@ public sealed interface ShareEvent extends SharePersisted {
         }
     }
 
-    /** Nobody has asked for long: the occasion for a snapshot, so that little is kept of what is idle. */
+    /**
+     * The keeper is idle. This event triggers a snapshot, so that the journal keeps little of idle share-partitions.
+     */
     record Parked(long atMillis) implements ShareEvent {}
 }

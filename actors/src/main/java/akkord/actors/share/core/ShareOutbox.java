@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Collects what a request leads to. */
+/** Collects the effects of a request. */
 final class ShareOutbox {
 
     private final ShareState state;
@@ -18,7 +18,7 @@ final class ShareOutbox {
         this.state = state;
     }
 
-    /** Applies it now, and has it persisted. */
+    /** Applies the event now and adds an effect that persists it. */
     void emit(ShareEvent event) {
         state.apply(event);
         effects.add(new Persist(event));

@@ -3,7 +3,7 @@ package akkord.actors.share.core;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 
-/** Why an acknowledgement does not count. */
+/** The errors of acknowledgements. */
 final class ShareRefusals {
 
     private ShareRefusals() {}

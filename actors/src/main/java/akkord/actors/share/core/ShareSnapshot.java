@@ -7,13 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that survives of a share-partition.
+ * The persistent state of a share-partition.
  *
- * @param startOffset NEVER_READ: the group has not begun
- * @param stretches from the start on, without gaps
- * @param letters dead letters that are due, the oldest first; null: written by an older Akkord
- * @param held what members had when the keeper stopped in good order, if that was the last thing that happened; null: not so,
- *     or written by an older Akkord
+ * @param startOffset NEVER_READ if the group has not started reading
+ * @param stretches from the start offset, without gaps
+ * @param letters the due dead letters, oldest first; null in snapshots of older versions
+ * @param held the locks, if the last event was a graceful stop; otherwise null, as in snapshots of older versions
  */
 public record ShareSnapshot(
         long startOffset,

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A share-partition as it is. What survives is changed by events only; who has which offsets also by what does not. */
+/** The state of a share-partition. Only events change the persistent part; locks also change without events. */
 final class ShareState {
 
     private final InFlight inFlight = new InFlight();
     private final LettersDue letters = new LettersDue();
     private boolean begun;
-    /** In which members were given what they have. */
+    /** The leader epoch in which the current locks were acquired. */
     private int leaderEpoch;
-    /** What the last event says that members have; null: it says something else. */
+    /** The last event if it is a {@link Held}; otherwise null. */
     private @Nullable Held handedOver;
 
     void apply(ShareEvent event) {
@@ -43,20 +43,20 @@ final class ShareState {
         return leaderEpoch;
     }
 
-    /** What members have nobody has there. */
+    /** A new leader epoch releases all locks. */
     void beginEpoch(int newLeaderEpoch) {
         leaderEpoch = newLeaderEpoch;
         loseHolds();
     }
 
-    /** What members have, in the order of the offsets. */
+    /** The acquired ranges, in offset order. */
     List<Stretch> held() {
         return inFlight.all().stream()
                 .filter(each -> each.phase() == Phase.ACQUIRED)
                 .toList();
     }
 
-    /** Nobody has anything, as after a failure: the deliveries do not count. */
+    /** Releases all locks without counting the deliveries, as after a crash. */
     void loseHolds() {
         held().forEach(each -> inFlight.put(each.undelivered()));
     }

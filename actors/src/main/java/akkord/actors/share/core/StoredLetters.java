@@ -4,12 +4,12 @@ import akkord.protocol.share.DeadLetter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Dead letters as they come out of the journal. */
+/** Reads the dead letters of events and snapshots. */
 final class StoredLetters {
 
     private StoredLetters() {}
 
-    /** An Akkord that knew nothing of them has written none. */
+    /** Versions without dead letters did not write the field. */
     static List<DeadLetter> orNone(@Nullable List<DeadLetter> letters) {
         return letters == null ? List.of() : List.copyOf(letters);
     }

@@ -3,11 +3,11 @@ package akkord.actors.share.core;
 import com.fasterxml.jackson.annotation.JsonFormat;
 
 /**
- * What the journal has of the offsets from {@code first} to {@code last}. Without its fields' names, since there may be
- * thousands of them.
+ * The persisted state of the offsets from {@code first} to {@code last}. Serialized without field names, because there
+ * may be thousands.
  *
- * @param phase not ACQUIRED
- * @param deliveries 0 once they are done with
+ * @param phase never ACQUIRED
+ * @param deliveries 0 once the offsets are acknowledged or archived
  */
 @JsonFormat(shape = JsonFormat.Shape.ARRAY)
 public record StoredStretch(long first, long last, Phase phase, int deliveries) {

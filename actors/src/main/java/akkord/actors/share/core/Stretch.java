@@ -1,11 +1,11 @@
 package akkord.actors.share.core;
 
 /**
- * Offsets from {@code first} to {@code last}, both included, that have all come equally far.
+ * The offsets from {@code first} to {@code last}, inclusive, which all have the same state.
  *
- * @param deliveries how often they were given to a member; 0 once they are done with
- * @param member who has them; empty: nobody
- * @param lockUntilMillis when they are for others again; 0: nobody has them
+ * @param deliveries the delivery count; 0 once they are acknowledged or archived
+ * @param member the holder of the lock; empty if there is none
+ * @param lockUntilMillis when the lock expires; 0 if there is none
  */
 record Stretch(long first, long last, Phase phase, int deliveries, String member, long lockUntilMillis) {
 
@@ -48,12 +48,12 @@ record Stretch(long first, long last, Phase phase, int deliveries, String member
         return new Stretch(first, newLast, phase, deliveries, member, lockUntilMillis);
     }
 
-    /** Its member needs more time. */
+    /** The same range with another lock expiry. */
     Stretch lockedUntil(long millis) {
         return acquired(first, last, deliveries, member, millis);
     }
 
-    /** As if it had not been given to anybody this time. */
+    /** The range as available, without counting the current delivery. */
     Stretch undelivered() {
         return available(first, last, deliveries - 1);
     }
@@ -66,7 +66,7 @@ record Stretch(long first, long last, Phase phase, int deliveries, String member
         return new HeldStretch(first, last, deliveries, member, lockUntilMillis);
     }
 
-    /** As it survives: nobody has anything after a failure, and the delivery under way was not written down. */
+    /** The persistent form. Locks do not survive a crash, and the current delivery is not counted. */
     StoredStretch stored() {
         return phase == Phase.ACQUIRED
                 ? new StoredStretch(first, last, Phase.AVAILABLE, deliveries - 1)

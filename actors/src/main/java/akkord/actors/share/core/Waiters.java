@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Who waits until there is something to acquire. Bounded: further ones look again by themselves when their time is over. */
+/** Requests that wait for available records. Those beyond the limit are dropped, and retry after their timeout. */
 final class Waiters {
 
     private final Deque<Waiter> waiting = new ArrayDeque<>();
@@ -21,7 +21,7 @@ final class Waiters {
         if (waiting.size() < waitersMax) waiting.add(new Waiter(readable, untilMillis, to));
     }
 
-    /** Takes out those who can have something now. */
+    /** Removes and returns the waiters that can acquire records now. */
     List<Consumer<Available>> ready(Predicate<ReadableLog> isPossible, long now) {
         if (waiting.isEmpty()) return List.of();
         List<Consumer<Available>> ready = new ArrayList<>();

@@ -1,13 +1,12 @@
 /**
- * The rules of one share-partition (KIP-932): which offsets a member may have, what its words about them lead to, when
- * they are for others again, and how far the group has come. Plain classes: a request and the time go in, effects come
- * out, to be carried out in their order. Nothing here knows Akka, files, threads or clocks.
+ * The rules of one share-partition (KIP-932): acquisition, acknowledgement, release of records and the start offset.
+ * These are plain classes that take a request and the time, and return effects to run in order. They use no Akka,
+ * files, threads or clocks.
  *
- * <p>{@link akkord.actors.share.core.ShareCore} is the door. What must survive (where the group begins, what is
- * acknowledged or given up, how often the rest was delivered) is changed only by {@link
- * akkord.actors.share.core.ShareEvent}s, which are applied at once and come out as effects to be persisted before any
- * answer is given; a core whose event could not be persisted must be thrown away. Who has which offsets does not survive:
- * then they are for anybody, delivered as often as was last written.
+ * <p>{@link akkord.actors.share.core.ShareCore} is the entry point. Persistent state (start offset, acknowledged and
+ * archived offsets, delivery counts) changes only through {@link akkord.actors.share.core.ShareEvent}s, which are
+ * applied at once and must be persisted before any reply is sent. A core whose event could not be persisted must be
+ * discarded. Locks do not survive a crash: their records become available with the last persisted delivery count.
  */
 @NullMarked
 package akkord.actors.share.core;

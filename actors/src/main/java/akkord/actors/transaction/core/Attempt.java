@@ -5,10 +5,10 @@ import akkord.protocol.domain.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has come of a request.
+ * The result of one attempt to execute a request.
  *
- * @param reply null: something is in its way, and it is to be tried again when that has changed
- * @param obstacle for whoever has waited for too long; null: there is none
+ * @param reply null if the request is blocked and must be retried when the state changes
+ * @param obstacle the error to send if the request stays blocked for too long; null if it is not blocked
  */
 record Attempt<R>(@Nullable R reply, @Nullable Refusal obstacle) {
 

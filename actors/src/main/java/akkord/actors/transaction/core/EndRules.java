@@ -8,7 +8,7 @@ import akkord.protocol.transaction.TransactionPhase;
 import akkord.protocol.transaction.TransactionReply.Ended;
 import akkord.protocol.transaction.TransactionRequest.End;
 
-/** How a transaction ends: once, and whoever asks again hears the same. */
+/** Handles EndTxn. A transaction's outcome is decided once, and retries get the same outcome. */
 final class EndRules {
 
     private final TransactionOutbox out;
@@ -59,28 +59,28 @@ final class EndRules {
         return Attempt.done(ended(next));
     }
 
-    /** Whoever writes in the open transaction cannot go on, for nobody tells it as whom, unless it asks. */
+    /** Aborts the open transaction and bumps the epoch, which fences the producer until it calls InitProducerId. */
     void abortAndFence(long now) {
         ProducerIdentity next = state().producer().successor();
         out.emit(new Decided(false, next.epoch(), next, now));
         markers.begin(now);
     }
 
-    /** By whom the producer was before. */
+    /** Handles an EndTxn that does not carry the current producer id and epoch. */
     private Attempt<Ended> endAgain(End request, ProducerIdentity by, long now) {
         Outcome outcome = state().outcome();
         boolean isFormer = by.equals(state().former()) && request.bumpsEpoch();
         if (outcome != null && by.equals(outcome.producer())) {
             boolean isSame = outcome.commits() == request.commits();
             if (isSame && isFormer) return goOn(by, now);
-            // by one that has gone on since, or that another one has followed: it is told nothing to go on with
+            // the producer has moved on or was replaced, so the reply does not reveal the current id and epoch
             if (isSame && request.commits()) return Attempt.done(ended(by));
             if (isFormer) return refuse(refusals.endedOtherwise(request.commits()));
         }
         return refuse(by.id() == state().producer().id() ? refusals.fenced(by) : refusals.unknown(by));
     }
 
-    /** It has not heard as whom. */
+    /** The producer repeats EndTxn because it missed the response with its new id and epoch. */
     private Attempt<Ended> goOn(ProducerIdentity by, long now) {
         if (state().producer().mayBeGiven()) return Attempt.done(ended(state().producer()));
         if (state().isEnding()) return refusals.isEnding();

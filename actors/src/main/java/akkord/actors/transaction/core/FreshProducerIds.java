@@ -3,7 +3,7 @@ package akkord.actors.transaction.core;
 import akkord.actors.transaction.core.TransactionEffect.AskProducerId;
 import org.jspecify.annotations.Nullable;
 
-/** Producer ids that nobody had: the controller is asked when one is needed. */
+/** Requests unused producer ids from the controller on demand. */
 final class FreshProducerIds {
 
     private final TransactionOutbox out;
@@ -14,14 +14,14 @@ final class FreshProducerIds {
         this.out = out;
     }
 
-    /** One will be needed soon. */
+    /** Requests an id in advance. */
     void prepare() {
         if (fresh != null || isAsked) return;
         isAsked = true;
         out.add(new AskProducerId());
     }
 
-    /** Null: it has been asked for. */
+    /** An unused id; null while the controller's reply is outstanding. */
     @Nullable
     ProducerIdentity take() {
         prepare();
@@ -30,14 +30,14 @@ final class FreshProducerIds {
         return taken;
     }
 
-    /** The same producer in its next epoch, or with another id once it has had all of them. Null: an id has been asked for. */
+    /** The producer's next epoch, or a new id if its epochs are exhausted; null while that id is being requested. */
     @Nullable
     ProducerIdentity next(ProducerIdentity producer) {
         if (producer.mayBeGiven() && producer.successor().mayBeGiven()) return producer.successor();
         return take();
     }
 
-    /** @param id null: there was none to be had */
+    /** @param id null if the request failed */
     void answered(@Nullable Long id) {
         isAsked = false;
         if (id != null) fresh = id;

@@ -10,7 +10,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What is part of a transaction: on record before anything is written there, so that it will be told of the end. */
+/**
+ * Adds partitions and groups to a transaction. They are persisted before the producer writes to them, so that each gets
+ * the end marker.
+ */
 final class JoinRules {
 
     private final TransactionOutbox out;
@@ -29,7 +32,7 @@ final class JoinRules {
         this.attendance = attendance;
     }
 
-    /** @param onlyCheck whether all of it must be part of the transaction already */
+    /** @param onlyCheck whether to verify that all are in the transaction, without adding any */
     Attempt<TransactionReply.Joined> join(
             ProducerIdentity by, List<TopicIdPartition> partitions, List<String> groups, boolean onlyCheck, long now) {
         TransactionState state = out.state();
@@ -58,7 +61,7 @@ final class JoinRules {
         out.emit(new Joined(number, List.copyOf(allPartitions), List.copyOf(allGroups), now));
     }
 
-    /** Unless they are on record. */
+    /** Persists the participants that are not persisted yet. */
     private void record(List<TopicIdPartition> partitions, List<String> groups, long now) {
         TransactionState state = out.state();
         List<TopicIdPartition> newPartitions = partitions.stream()

@@ -7,23 +7,28 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Who has joined the open transaction. On record there are also those that had joined the one before, for producers mostly write to the
- * same partitions again: they join without another write. One that does not has written nothing, and need not be told of the end.
+ * The partitions and groups that have joined the open transaction. The participants of the previous transaction are
+ * persisted in advance, because producers mostly write to the same partitions again, which then join without another
+ * write. One that does not join has no data and needs no marker.
  */
 final class JoinedParticipants {
 
-    /** What is on record in vain should not be much. */
+    /** Limits the participants that are persisted in advance and may never join. */
     private static final int EXPECTED_MAX = 200;
 
     private final Set<TopicIdPartition> partitions = new LinkedHashSet<>();
     private final Set<String> groups = new LinkedHashSet<>();
 
-    /** Whoever is on record may have joined at the former coordinator. */
+    /** Any persisted participant may have joined at the previous coordinator. */
     void recovered(TransactionState state) {
         join(state.partitions(), state.groups());
     }
 
-    /** A transaction begins, and nobody has joined it yet. @return who is expected to */
+    /**
+     * Starts a transaction without participants.
+     *
+     * @return the participants to persist in advance
+     */
     Expected begin() {
         boolean areFew = partitions.size() + groups.size() <= EXPECTED_MAX;
         Expected expected = areFew

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Has everybody who was part of a transaction told how it ended, again and again until all have answered that they know. */
+/** Sends a transaction's end marker to all participants, and retries until all have acknowledged it. */
 final class MarkerDelivery {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -37,7 +37,7 @@ final class MarkerDelivery {
         this.pace = pace;
     }
 
-    /** Where all on record were only expected, nobody need be told, and nobody would answer. */
+    /** Starts the delivery. It completes at once if none of the persisted participants has actually joined. */
     void begin(long now) {
         if (!out.state().isEnding()) return;
         partitions.addAll(attendance.partitions());
@@ -49,14 +49,14 @@ final class MarkerDelivery {
         else send(now);
     }
 
-    /** Who has not answered. */
+    /** Sends the marker to the participants that have not acknowledged it. */
     void send(long now) {
         if (!out.state().isEnding()) return;
         againAtMillis = now + pace.answerMillis();
         out.add(new SendMarkers(out.state().marker(), List.copyOf(partitions), List.copyOf(groups)));
     }
 
-    /** @param why somebody else does not know yet; null: nothing is wrong */
+    /** @param why the error of another participant; null if there is none */
     void answered(
             int transaction,
             Collection<TopicIdPartition> knowingPartitions,

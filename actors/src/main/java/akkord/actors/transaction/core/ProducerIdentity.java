@@ -1,19 +1,19 @@
 package akkord.actors.transaction.core;
 
-/** A producer, as it signs what it sends. */
+/** The producer id and epoch that a producer sends with its requests. */
 public record ProducerIdentity(long id, short epoch) {
 
     static final ProducerIdentity NOBODY = new ProducerIdentity(-1, (short) -1);
 
-    /** There is one more, in which nobody writes: a producer in this one can still be refused. */
+    /** The highest epoch given to a producer. The one above is reserved for fencing it. */
     private static final short LAST_GIVEN = Short.MAX_VALUE - 1;
 
-    /** Whether a producer may go on as this one; else it needs another id. */
+    /** Whether a producer may use this epoch; otherwise it needs a new id. */
     boolean mayBeGiven() {
         return epoch <= LAST_GIVEN;
     }
 
-    /** In whose eyes this one is over. */
+    /** The next epoch, which fences this one. */
     ProducerIdentity successor() {
         if (epoch == Short.MAX_VALUE) throw new IllegalStateException("no epoch comes after " + this);
         return new ProducerIdentity(id, (short) (epoch + 1));

@@ -10,7 +10,7 @@ import akkord.protocol.transaction.TransactionRequest.InitProducer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Who may write under a transactional id: the latest that has asked, and nobody who was there before it. */
+/** Handles InitProducerId. Only the latest producer may write under a transactional id; earlier ones are fenced. */
 final class ProducerRules {
 
     private final String transactionalId;
@@ -51,7 +51,7 @@ final class ProducerRules {
         // As in Kafka, an unknown or expired transactional id accepts any producer id, and replaces it with a new one.
         if (former != null && state().phase() != TransactionPhase.DEAD && !mayGoOn(former))
             return refuse(refusals.fenced(former));
-        // asked for beside the directory's answer, for both take a moment
+        // requested in parallel with the registration in the directory, because both take time
         if (state().phase() == TransactionPhase.DEAD) ids.prepare();
         if (!registration.isInUse(now)) return refusals.noDirectory();
         if (state().phase() == TransactionPhase.ONGOING) {
@@ -72,7 +72,7 @@ final class ProducerRules {
         return Attempt.done(new TransactionReply.ProducerGiven(null, producer.id(), producer.epoch()));
     }
 
-    /** Whoever was fenced comes back as nobody that is known here. */
+    /** Whether {@code former} is the current identity or its direct predecessor. Any other has been fenced. */
     private boolean mayGoOn(ProducerIdentity former) {
         return former.equals(state().producer()) || former.equals(state().former());
     }

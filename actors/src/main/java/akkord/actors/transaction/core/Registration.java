@@ -5,8 +5,8 @@ import akkord.protocol.transaction.DirectoryEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the directory has of a transactional id. Nothing is written before it is there as in use: so the directory finds every open
- * transaction when the coordinator's node is lost, and is told nothing of the single ones.
+ * A transactional id's entry in the directory. The id is registered as in use before any write, so the directory finds
+ * every open transaction when the coordinator's node is lost, without tracking single transactions.
  */
 final class Registration {
 
@@ -17,7 +17,7 @@ final class Registration {
     private final TransactionOutbox out;
     private @Nullable DirectoryEntry told;
     private long toldAtMillis;
-    /** Null: it may be anything. */
+    /** The entry that the directory has confirmed; null if unknown. */
     private @Nullable DirectoryEntry known;
 
     Registration(String transactionalId, TransactionOutbox out) {
@@ -25,16 +25,19 @@ final class Registration {
         this.out = out;
     }
 
-    /** Or else the directory has been told, and its answer is to be awaited. */
+    /**
+     * Whether the directory has confirmed the id as in use. If not, announces that, and the caller must wait for the
+     * reply.
+     */
     boolean isInUse(long now) {
         DirectoryEntry inUse = DirectoryEntry.inUse(transactionalId);
-        // not by a late answer: the directory may have heard since that it is at rest
+        // a late confirmation is not enough: the id may have been announced as idle since
         if (inUse.equals(told) && inUse.equals(known)) return true;
         if (!inUse.equals(told)) tell(inUse, now);
         return false;
     }
 
-    /** It is not used any more, for now. */
+    /** Announces that the id is idle. */
     void rest(DirectoryEntry atRest, long now) {
         if (!isKnown(atRest) && !atRest.equals(told)) tell(atRest, now);
     }
@@ -50,7 +53,10 @@ final class Registration {
         out.add(new Announce(entry));
     }
 
-    /** What is told may arrive in another order: then it is told anew. */
+    /**
+     * Handles a confirmation. Announcements may be reordered, so the latest is repeated if an older one is confirmed
+     * after it.
+     */
     void announced(DirectoryEntry entry, long now) {
         DirectoryEntry before = known;
         known = entry;
@@ -61,7 +67,7 @@ final class Registration {
         if (told != null && now >= nextDeadlineMillis()) tell(told, now);
     }
 
-    /** What has not been answered is told again. */
+    /** When to repeat an unconfirmed announcement. */
     long nextDeadlineMillis() {
         return told == null || told.equals(known) ? NEVER : toldAtMillis + AGAIN_MILLIS;
     }

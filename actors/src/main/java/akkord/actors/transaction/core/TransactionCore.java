@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transactional id. Each method takes the time, which must not go back, and gives what is to be done; the core has changed by
- * then. One thread at a time.
+ * The state machine of one transactional id. Each method updates the state and returns the effects to run. The time
+ * passed in must not decrease. Not thread-safe.
  */
 public final class TransactionCore {
 
@@ -61,12 +61,12 @@ public final class TransactionCore {
         out.load(snapshot);
     }
 
-    /** What the journal has, oldest first. */
+    /** Applies a persisted event, oldest first. */
     public void replay(TransactionEvent event) {
         out.replay(event);
     }
 
-    /** After the last event of the journal: what a former coordinator has begun goes on. */
+    /** Called after the last persisted event. Resumes the previous coordinator's transaction. */
     public List<TransactionEffect> recovered(long nowMillis) {
         leftOpen = out.state().number();
         aheadMillis = Math.max(0, out.state().startMillis() - nowMillis);
@@ -75,12 +75,16 @@ public final class TransactionCore {
         return out.drain();
     }
 
-    /** What survives; it changes no more. */
+    /** The persistent state, which is immutable. */
     public TransactionState state() {
         return out.state();
     }
 
-    /** What this core has had persisted is on record. @param beganMillis before it was written */
+    /**
+     * Reports that this core's events have been persisted.
+     *
+     * @param beganMillis when the write began
+     */
     public void written(long beganMillis) {
         out.written(beganMillis);
     }
@@ -140,12 +144,12 @@ public final class TransactionCore {
     }
 
     /**
-     * Some of those who were told how a transaction ends have answered.
+     * Handles participants' replies to an end marker.
      *
      * @param transaction its number
-     * @param partitions that have it on record
-     * @param groups that have it on record
-     * @param why others have not; null: they may answer yet
+     * @param partitions that have written the marker
+     * @param groups that have persisted the marker
+     * @param why the error of other participants; null if they may still reply
      */
     public List<TransactionEffect> markersAnswered(
             int transaction,
@@ -158,27 +162,27 @@ public final class TransactionCore {
         return out.drain();
     }
 
-    /** @param id null: there was none to be had */
+    /** @param id null if the request failed */
     public List<TransactionEffect> producerIdAnswered(@Nullable Long id, long nowMillis) {
         ids.answered(id);
         if (id != null) waiting.tryAgain(nowMillis);
         return out.drain();
     }
 
-    /** The directory has this on record. */
+    /** The directory has persisted this entry. */
     public List<TransactionEffect> announced(DirectoryEntry entry, long nowMillis) {
         registration.announced(entry, nowMillis);
         if (entry.saysInUse()) waiting.tryAgain(nowMillis);
         return out.drain();
     }
 
-    /** A node was lost, maybe with what it was asked: whoever has not answered is told again at once. */
+    /** Resends unacknowledged markers at once, because they may have been lost with the node. */
     public List<TransactionEffect> nodeLost(long nowMillis) {
         markers.send(nowMillis);
         return out.drain();
     }
 
-    /** Aborts what has taken too long, and does again what was not answered. */
+    /** Aborts a timed-out transaction, retries unanswered markers and announcements, and expires waiting requests. */
     public List<TransactionEffect> timePassed(long nowMillis) {
         if (nowMillis >= timeoutAtMillis()) timeOut(nowMillis);
         markers.timePassed(nowMillis);
@@ -215,18 +219,18 @@ public final class TransactionCore {
                 Math.min(registration.nextDeadlineMillis(), waiting.nextDeadlineMillis()));
     }
 
-    /** Nothing is asked of this core any more; the next one goes on where it was. */
+    /** Persists the deferred event for the next coordinator. The last call to this core. */
     public List<TransactionEffect> handOver() {
         out.writePutOff();
         return out.drain();
     }
 
-    /** Whether nothing is open, so that nobody waits for anything. */
+    /** Whether no transaction is open or ending. */
     public boolean isAtRest() {
         return out.state().atRest();
     }
 
-    /** Nobody has asked for long: an id that nobody uses is forgotten, and what is left need not stay awake. */
+    /** Prepares an idle id for passivation, and deletes it if it has expired. */
     public List<TransactionEffect> rest(long nowMillis) {
         if (!mayRest()) return out.drain();
         TransactionState state = out.state();
@@ -238,7 +242,10 @@ public final class TransactionCore {
         return out.drain();
     }
 
-    /** Whether nothing would be lost, nor anybody kept waiting, if it slept. */
+    /**
+     * Whether the coordinator can passivate: no transaction or request is pending, and the directory has confirmed the
+     * id as idle.
+     */
     public boolean isResting() {
         return mayRest() && registration.isKnown(atRest());
     }

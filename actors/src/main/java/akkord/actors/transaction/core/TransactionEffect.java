@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What must be done because of a request, in this order: all events are persisted before anything else. */
+/** The effects of a request. They run in order, after all events have been persisted. */
 public sealed interface TransactionEffect {
 
     record Persist(TransactionEvent event) implements TransactionEffect {}
@@ -20,14 +20,17 @@ public sealed interface TransactionEffect {
         }
     }
 
-    /** Tell them how the transaction ends. {@link TransactionCore#markersAnswered} is to be told who knows, as far as that is heard. */
+    /** Send the end marker to these participants, and pass any replies to {@link TransactionCore#markersAnswered}. */
     record SendMarkers(TransactionMarker marker, List<TopicIdPartition> partitions, List<String> groups)
             implements TransactionEffect {}
 
-    /** Ask the controller for an id that no producer had; {@link TransactionCore#producerIdAnswered} is to be told, whatever comes of it. */
+    /**
+     * Request an unused producer id from the controller, and pass the result, even a failure, to {@link
+     * TransactionCore#producerIdAnswered}.
+     */
     record AskProducerId() implements TransactionEffect {}
 
-    /** Tell the directory; {@link TransactionCore#announced} is to be told what it has on record. */
+    /** Send the entry to the directory, and pass its confirmation to {@link TransactionCore#announced}. */
     record Announce(DirectoryEntry entry) implements TransactionEffect {}
 
     /** A line for the cluster log. */

@@ -6,13 +6,16 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to a transactional id, as the journal keeps it. Holds results, never the rules that led to them. */
+/**
+ * The persisted events of a transactional id. They hold results, so replay does not depend on the rules that computed
+ * them.
+ */
 public sealed interface TransactionEvent extends TransactionPersisted {
 
     /**
-     * Somebody may begin transactions; whoever could before is fenced.
+     * A producer was given an id and epoch, which fences the previous ones.
      *
-     * @param former who it was until then: it may ask again, as long as it has not used what it was given. Null: another one
+     * @param former its previous identity, with which it may retry until it uses the new one; null for a new producer
      * @param request the number of the request that started this producer; null if it had none
      */
     record ProducerGiven(
@@ -26,28 +29,29 @@ public sealed interface TransactionEvent extends TransactionPersisted {
             implements TransactionEvent {}
 
     /**
-     * These are part of the transaction, or may become so, and will be told how it ends.
+     * These partitions and groups are in the transaction, or are expected to join it.
      *
-     * @param transaction its {@link akkord.protocol.transaction.TransactionNumber}; it begins with the first of them
+     * @param transaction its {@link akkord.protocol.transaction.TransactionNumber}; the first such event begins the
+     *     transaction
      */
     record Joined(int transaction, List<TopicIdPartition> partitions, List<String> groups, long atMillis)
             implements TransactionEvent {}
 
     /**
-     * How the transaction ends.
+     * The transaction's outcome was decided.
      *
-     * @param markerEpoch below which nothing of the producer's is taken any more
-     * @param next who the producer is from then on
+     * @param markerEpoch the epoch of the markers; lower epochs of the producer are refused afterwards
+     * @param next the producer's id and epoch from now on
      */
     record Decided(boolean commits, short markerEpoch, ProducerIdentity next, long atMillis)
             implements TransactionEvent {}
 
-    /** Everybody who was part of it knows. */
+    /** All participants have acknowledged the end marker. */
     record Completed(long atMillis) implements TransactionEvent {}
 
-    /** Says nothing but that whoever has written it was the coordinator still. */
+    /** Changes nothing. Writing it proves that the coordinator had no successor. */
     record Confirmed(long atMillis) implements TransactionEvent {}
 
-    /** Not used for so long that nothing is known of it any more. */
+    /** The id was unused for too long, and its state is deleted. */
     record Expired(long atMillis) implements TransactionEvent {}
 }

@@ -1,12 +1,12 @@
 package akkord.actors.transaction.core;
 
 /**
- * @param timeoutMaxMillis the longest transaction that a producer may ask for
- * @param expirationMillis after which an id that is not used is forgotten
- * @param waitMillis how long a request waits for what is in its way; less than whoever asks
- * @param waitingMax requests that may wait so
- * @param trustedMillis for so long after it has written anything a coordinator knows that nobody has taken its place
- * @param markers how often who has not answered is told again how a transaction ends
+ * @param timeoutMaxMillis the maximum transaction timeout that a producer may request
+ * @param expirationMillis after which an unused id is deleted
+ * @param waitMillis how long a blocked request waits; shorter than its sender's timeout
+ * @param waitingMax the maximum number of blocked requests
+ * @param trustedMillis how long after a write a coordinator can be sure that it has no successor
+ * @param markers the timeouts and backoff for end markers
  */
 public record TransactionLimits(
         int timeoutMaxMillis,
@@ -17,9 +17,9 @@ public record TransactionLimits(
         MarkerPace markers) {
 
     /**
-     * @param answerMillis after which an answer is taken to be lost
-     * @param retryMinMillis the pause after a refusal; each further one is twice as long
-     * @param hangsMillis after which the cluster log says that a transaction does not end
+     * @param answerMillis the timeout for a participant's reply
+     * @param retryMinMillis the backoff after an error, doubled after each further one
+     * @param hangsMillis after which the cluster log reports a hanging transaction
      */
     public record MarkerPace(long answerMillis, long retryMinMillis, long retryMaxMillis, long hangsMillis) {}
 }

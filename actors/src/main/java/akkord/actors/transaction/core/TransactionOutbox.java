@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state, which changes by events only, and what a request leads to.
+ * Holds the state, which only events change, and collects the effects of a request.
  *
- * <p>The journal refuses a coordinator that was succeeded, because its node was cut off for one. So what follows from a write is true;
- * but an answer from memory may have been overtaken. It is given without a write only shortly after one: others go on with what
- * a node has coordinated only when they have not heard of it for longer.
+ * <p>The journal refuses a coordinator that has a successor, for example because its node was isolated. A reply after a
+ * write is therefore current, but a reply from memory may be stale. Such replies are sent only shortly after a write,
+ * because other nodes take over only after a longer silence.
  */
 final class TransactionOutbox {
 
@@ -24,7 +24,7 @@ final class TransactionOutbox {
     private final long trustedMillis;
     private @Nullable Long writtenMillis;
 
-    /** @param trustedMillis for so long after a write nobody else can be the coordinator */
+    /** @param trustedMillis how long after a write there can be no other coordinator */
     TransactionOutbox(long trustedMillis) {
         this.trustedMillis = trustedMillis;
     }
@@ -41,27 +41,33 @@ final class TransactionOutbox {
         state = state.with(event);
     }
 
-    /** Applies it now, and has it persisted. */
+    /** Applies the event now and adds an effect that persists it. */
     void emit(TransactionEvent event) {
         writePutOff();
         state = state.with(event);
         effects.add(new Persist(event));
     }
 
-    /** Applies it now, and has it persisted with the next one: whoever recovers without it finds out the same again. */
+    /**
+     * Applies the event now and persists it with the next one. A coordinator that recovers without it derives it again.
+     */
     void emitWithNext(TransactionEvent event) {
         writePutOff();
         state = state.with(event);
         putOff = event;
     }
 
-    /** There may be no next one for long. */
+    /** Persists the deferred event, if there is one. */
     void writePutOff() {
         if (putOff != null) effects.add(new Persist(putOff));
         putOff = null;
     }
 
-    /** The journal has taken what was written here. @param beganMillis before that */
+    /**
+     * Records a successful write.
+     *
+     * @param beganMillis when the write began
+     */
     void written(long beganMillis) {
         writtenMillis = beganMillis;
     }
@@ -71,7 +77,7 @@ final class TransactionOutbox {
         effects.add(new Answer<>(to, reply));
     }
 
-    /** That nobody else is the coordinator by now. Nobody is one of an id of which nothing is known. */
+    /** Emits {@link Confirmed} if no recent or pending write rules out a successor. An unknown id writes nothing. */
     void confirm(long now) {
 
         boolean writes = effects.stream().anyMatch(Persist.class::isInstance);

@@ -1,4 +1,4 @@
 package akkord.actors.transaction.core;
 
-/** Goes into the journal or a snapshot: bound to the jackson-cbor serializer. */
+/** Marks events and snapshots. Bound to the jackson-cbor serializer. */
 public interface TransactionPersisted {}

@@ -4,7 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.transaction.TransactionPhase;
 
-/** Why something is not done: with the code that Kafka's broker gives, and what to do about it. */
+/** The errors of transaction requests, with the codes of Kafka's broker and messages that say what to do. */
 final class TransactionRefusals {
 
     private final String transactionalId;
@@ -19,7 +19,7 @@ final class TransactionRefusals {
                 "a transaction may take from 1 to " + most + " ms (transaction.max.timeout.ms), not " + asked);
     }
 
-    /** Of somebody whom nothing is known of. */
+    /** The producer id does not belong to this transactional id. */
     Refusal unknown(ProducerIdentity producer) {
         return new Refusal(
                 ErrorCode.INVALID_PRODUCER_ID_MAPPING,
@@ -58,8 +58,8 @@ final class TransactionRefusals {
     }
 
     /**
-     * Whoever commits too late is told what it is told when another has taken its place, and begins anew then: applications of Kafka
-     * Streams give up a thread by any other word.
+     * A commit after an abort gets PRODUCER_FENCED, on which Kafka Streams restarts its producer. Any other error would
+     * stop the stream thread.
      */
     Refusal endedOtherwise(boolean commits) {
         return new Refusal(

@@ -18,16 +18,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that survives of a transactional id.
+ * The persistent state of a transactional id.
  *
- * @param phase DEAD: nothing is known
- * @param producer who may write now
- * @param former who that was before, until it is seen that it knows; null: nobody who could ask
+ * @param phase DEAD if the id is unknown
+ * @param producer the current producer id and epoch
+ * @param former the previous identity, kept for retries until the producer uses the new one; null if there can be no
+ *     retry
  * @param number of the latest transaction
- * @param startMillis of the one that has not ended for all; -1: there is none
- * @param partitions that may be part of it
- * @param outcome of the latest that has ended
- * @param changedMillis when anything happened last
+ * @param startMillis when the unfinished transaction began; -1 if there is none
+ * @param partitions that may be in the transaction
+ * @param outcome of the latest decided transaction
+ * @param changedMillis the time of the last change
  * @param initRequest the number of the request that started the producer; null if it had none
  */
 public record TransactionState(
@@ -57,7 +58,7 @@ public record TransactionState(
             0,
             null);
 
-    /** @param producer whose transaction it was */
+    /** @param producer the id and epoch that ran the transaction */
     public record Outcome(ProducerIdentity producer, short markerEpoch, boolean commits) {}
 
     TransactionState with(TransactionEvent event) {
@@ -100,7 +101,7 @@ public record TransactionState(
                 initRequest);
     }
 
-    /** Where nobody is part of it nobody need be told. */
+    /** A transaction without participants needs no markers, and completes at once. */
     private TransactionState decided(Decided decided) {
         Outcome reached = new Outcome(producer, decided.markerEpoch(), decided.commits());
         boolean goesOnAsItIs = decided.next().equals(producer);
@@ -138,7 +139,7 @@ public record TransactionState(
                 initRequest);
     }
 
-    /** In the same order everywhere, as {@link Set#copyOf} is not. */
+    /** The union in insertion order. The order of {@link Set#copyOf} differs between JVMs. */
     private static <T> Set<T> both(Set<T> some, Collection<T> more) {
         if (more.isEmpty()) return some;
         Set<T> all = new LinkedHashSet<>(some);
@@ -146,24 +147,24 @@ public record TransactionState(
         return Collections.unmodifiableSet(all);
     }
 
-    /** Decided, and not everybody knows. */
+    /** Whether the outcome is decided but not all participants have acknowledged it. */
     boolean isEnding() {
         return phase == TransactionPhase.PREPARE_COMMIT || phase == TransactionPhase.PREPARE_ABORT;
     }
 
-    /** Nothing is open, so that nobody waits for anything. */
+    /** Whether no transaction is open or ending. */
     boolean atRest() {
         return phase != TransactionPhase.ONGOING && !isEnding();
     }
 
-    /** Whether the latest thing that happened is that a transaction ended so. */
+    /** Whether the last change ended a transaction with this outcome. */
     boolean hasEnded(boolean committed) {
         return committed
                 ? phase == TransactionPhase.PREPARE_COMMIT || phase == TransactionPhase.COMPLETE_COMMIT
                 : phase == TransactionPhase.PREPARE_ABORT || phase == TransactionPhase.COMPLETE_ABORT;
     }
 
-    /** What each partition and group is told. */
+    /** The end marker for each partition and group. */
     TransactionMarker marker() {
         if (outcome == null) throw new IllegalStateException("no transaction has ended");
         return new TransactionMarker(outcome.producer().id(), outcome.markerEpoch(), number, outcome.commits());

@@ -12,8 +12,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that something is in the way of: a transaction that is being ended, for one. They wait, for a client that is refused comes
- * again only after a pause; and not for longer than whoever has asked.
+ * Requests that are blocked, for example by a transaction that is still ending. They wait here because a refused client
+ * retries only after a backoff, and they are refused before their sender's timeout.
  */
 final class WaitingRequests {
 
@@ -28,7 +28,10 @@ final class WaitingRequests {
         this.limits = limits;
     }
 
-    /** @param attempt what is tried, at a time @param refused the answer for whom it was in vain */
+    /**
+     * @param attempt tries the request at the given time
+     * @param refused creates the reply for a request that stays blocked
+     */
     <R> void take(LongFunction<Attempt<R>> attempt, Function<Refusal, R> refused, Consumer<R> to, long now) {
         Waiting<R> request = new Waiting<>(attempt, refused, to, now + limits.waitMillis());
         if (request.isDone(now, out)) return;
@@ -36,7 +39,7 @@ final class WaitingRequests {
         else request.refuse(out);
     }
 
-    /** In the order in which they came, since something has changed. */
+    /** Retries the requests in arrival order after a change of state. */
     void tryAgain(long now) {
         waiting.removeIf(request -> request.isDone(now, out));
     }

@@ -1,11 +1,11 @@
 /**
- * The rules of one transactional id: who may write under it, what is part of its transaction, how that ends, and when nobody waits for
- * it any longer. Plain classes: a request and the time go in, effects come out, to be carried out in their order. Nothing here
- * knows Akka, files, threads or clocks.
+ * The rules of one transactional id: producer epochs and fencing, the participants of a transaction, its commit or
+ * abort, and timeouts. These are plain classes that take a request and the time, and return effects to run in order.
+ * They use no Akka, files, threads or clocks.
  *
- * <p>{@link akkord.actors.transaction.core.TransactionCore} is the door. What must survive is changed only by {@link
- * akkord.actors.transaction.core.TransactionEvent}s, which are applied at once and come out as effects to be persisted before any
- * answer is given and any marker is sent; a core whose event could not be persisted must be thrown away.
+ * <p>{@link akkord.actors.transaction.core.TransactionCore} is the entry point. Persistent state changes only through
+ * {@link akkord.actors.transaction.core.TransactionEvent}s, which are applied at once and must be persisted before any
+ * reply or marker is sent. A core whose event could not be persisted must be discarded.
  */
 @NullMarked
 package akkord.actors.transaction.core;
