@@ -12,19 +12,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an assignor is to share out.
+ * The input of an assignor.
  *
- * @param members by id
- * @param partitions how many each topic has, of all that somebody wants
- * @param racks who is near what; what is far is read all the same
+ * @param members by member id
+ * @param partitions the partition count of each subscribed topic
+ * @param racks the racks of members and replicas; only a preference
  */
 public record AssignmentTask(
         SortedMap<String, Candidate> members, SortedMap<TopicId, Integer> partitions, Racks racks) {
 
-    /** @param has what it was to have so far */
+    /** @param has the member's previous target assignment */
     public record Candidate(@Nullable String instanceId, Set<TopicId> topics, Set<TopicIdPartition> has) {}
 
-    /** Where nobody is nearer than others. */
+    /** A task without rack information. */
     public static AssignmentTask of(Map<String, Candidate> members, Map<TopicId, Integer> partitions) {
         return of(members, partitions, Racks.UNKNOWN);
     }
@@ -33,7 +33,7 @@ public record AssignmentTask(
         return new AssignmentTask(new TreeMap<>(members), inOrder(partitions), racks);
     }
 
-    /** Every partition there is, in order. */
+    /** All partitions, sorted. */
     public SortedSet<TopicIdPartition> all() {
         SortedSet<TopicIdPartition> all = new TreeSet<>();
         partitions.forEach((topic, count) -> {
@@ -42,7 +42,7 @@ public record AssignmentTask(
         return all;
     }
 
-    /** Whether everybody wants the same topics. */
+    /** Whether all members subscribe to the same topics. */
     public boolean uniform() {
         return members.values().stream().map(Candidate::topics).distinct().count() <= 1;
     }

@@ -5,15 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 
-/** Shares partitions out among members: the same task always in the same way. */
+/** Assigns partitions to members, deterministically. */
 public interface Assignor {
 
-    /** All there are. */
     List<Assignor> ALL = List.of(new UniformAssignor(), new RangeAssignor());
 
-    /** What members call it by. */
+    /** The name by which members request this assignor. */
     String name();
 
-    /** @return by member id, of every member; each partition that somebody wants exactly once */
+    /** @return the partitions of every member, by member id; each subscribed partition occurs exactly once */
     Map<String, SortedSet<TopicIdPartition>> assign(AssignmentTask task);
 }

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a member has that goes on by the classic protocol in a group of the consumer protocol.
+ * The extra state of a classic-protocol member in a consumer-protocol group.
  *
- * @param protocols as it joined with them last, the one it likes best first; at least one
+ * @param protocols from its last join, in order of preference; at least one
  */
 public record ClassicPart(int sessionTimeoutMillis, List<MemberProtocol> protocols) {
 
@@ -16,7 +16,7 @@ public record ClassicPart(int sessionTimeoutMillis, List<MemberProtocol> protoco
         protocols = List.copyOf(protocols);
     }
 
-    /** What its requests call the protocol. */
+    /** The name of the member's preferred protocol. */
     public String protocol() {
         return protocols.get(0).name();
     }

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members, what each may be reading, and what each is to have. Has no maps before it has members: most of thousands of
- * groups never have any.
+ * The members of a consumer-protocol group, with their current and target assignments. The maps are allocated lazily,
+ * because most of thousands of groups never have members.
  */
 public final class ConsumerGroup {
 
@@ -43,7 +43,7 @@ public final class ConsumerGroup {
         furnished = true;
     }
 
-    /** A new member, or one that has changed. */
+    /** Adds or updates a member. */
     public void keep(ConsumerMember member) {
         furnish();
         ConsumerMember former = members.get(member.id());
@@ -54,7 +54,7 @@ public final class ConsumerGroup {
         judge(member);
     }
 
-    /** The next process of a static member gets its place in the target. */
+    /** Replaces a static member by its new process, in the target assignment too. */
     public void replace(String formerId, ConsumerMember by) {
         remove(formerId);
         Map<String, List<TopicIdPartitions>> moved = new HashMap<>(target.members());
@@ -84,7 +84,7 @@ public final class ConsumerGroup {
     }
 
     private void judge(ConsumerMember member) {
-        // a newcomer waits for its place in the next target
+        // a new member is unsettled until a target includes it
         boolean settled = member.away()
                 || (target.members().containsKey(member.id())
                         && member.epoch() == target.epoch()
@@ -113,7 +113,7 @@ public final class ConsumerGroup {
         return id == null ? null : members.get(id);
     }
 
-    /** Whether nobody but that member may be reading it. */
+    /** Whether no other member may be reading the partition. */
     public boolean freeFor(String id, TopicIdPartition partition) {
         String holder = holders.get(partition);
         return holder == null || holder.equals(id);
@@ -123,7 +123,7 @@ public final class ConsumerGroup {
         return members.values();
     }
 
-    /** A copy, for those who remove members on the way. */
+    /** A copy, so that the caller can remove members while iterating. */
     public List<ConsumerMember> list() {
         return new ArrayList<>(members.values());
     }
@@ -136,12 +136,12 @@ public final class ConsumerGroup {
         return members.size();
     }
 
-    /** Whether everybody who is there has what it is to have. */
+    /** Whether all members, except absent static ones, have reached their target assignment. */
     public boolean settled() {
         return unsettled.isEmpty();
     }
 
-    /** Whether that member has what it is to have. */
+    /** Whether this member has reached its target assignment. */
     public boolean settled(String id) {
         return !unsettled.contains(id);
     }

@@ -9,15 +9,15 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member: all that survives of it.
+ * The persistent state of a member of a consumer-protocol group.
  *
- * @param epoch of the target it follows; {@link ConsumerHeartbeat#JOINS} before it has followed any, {@link
+ * @param epoch the member epoch; {@link ConsumerHeartbeat#JOINS} before its first assignment, {@link
  *     ConsumerHeartbeat#LEAVES_FOR_NOW} while a static member is away
- * @param previousEpoch the one before, which it may still name when an answer was lost
- * @param assigned what it may read
- * @param revoking what it was told to give up, and may still read
- * @param gained what of {@code assigned} it did not have in the previous epoch
- * @param classic of one that goes on by the classic protocol, whose generation is its epoch; null: of all others
+ * @param previousEpoch which the member may still send if a response was lost
+ * @param assigned the partitions that it may read
+ * @param revoking the partitions that it must revoke and may still be reading
+ * @param gained the part of {@code assigned} that it did not have in the previous epoch
+ * @param classic null unless it uses the classic protocol, in which its epoch is its generation
  */
 public record ConsumerMember(
         String id,
@@ -36,7 +36,7 @@ public record ConsumerMember(
         gained = List.copyOf(gained);
     }
 
-    /** One that has nothing yet. */
+    /** A new member without partitions. */
     public static ConsumerMember fresh(String id, @Nullable String instanceId, MemberProfile profile) {
         return new ConsumerMember(
                 id,
@@ -50,7 +50,11 @@ public record ConsumerMember(
                 null);
     }
 
-    /** One of a classic group that becomes a group of the consumer protocol. @param gives what it is to give up */
+    /**
+     * A member of a classic group that is upgraded to the consumer protocol.
+     *
+     * @param gives the partitions that it must revoke
+     */
     public static ConsumerMember ofClassic(
             String id,
             @Nullable String instanceId,
@@ -62,7 +66,7 @@ public record ConsumerMember(
         return new ConsumerMember(id, instanceId, profile, generation, generation, assigned, gives, List.of(), classic);
     }
 
-    /** It goes on by the classic protocol; null: by the consumer protocol. */
+    /** The same member using the classic protocol, or the consumer protocol if {@code part} is null. */
     public ConsumerMember speaking(@Nullable ClassicPart part) {
         return new ConsumerMember(id, instanceId, profile, epoch, previousEpoch, assigned, revoking, gained, part);
     }
@@ -71,7 +75,7 @@ public record ConsumerMember(
         return new ConsumerMember(id, instanceId, said, epoch, previousEpoch, assigned, revoking, gained, classic);
     }
 
-    /** Another process in the place of this static member, by the consumer protocol; it has what this one had. */
+    /** A new consumer-protocol process of this static member, with the same assignment. */
     public ConsumerMember replacedBy(String newId) {
         return new ConsumerMember(
                 newId,
@@ -85,7 +89,7 @@ public record ConsumerMember(
                 null);
     }
 
-    /** It reads nothing until it is back, and nobody else gets what it has. */
+    /** A static member that has left temporarily. Its partitions stay reserved for it. */
     public ConsumerMember awayForNow() {
         return new ConsumerMember(
                 id, instanceId, profile, ConsumerHeartbeat.LEAVES_FOR_NOW, epoch, assigned, List.of(), assigned, null);
@@ -110,8 +114,8 @@ public record ConsumerMember(
     }
 
     /**
-     * Whether a commit of that epoch counts: a member may hear of the next epoch while a commit is on its way, and what it
-     * has had all the while nobody else has committed for.
+     * Whether a commit in this epoch is valid. The epoch may advance while a commit is in flight, so the previous one
+     * is accepted for partitions that the member has owned throughout.
      */
     public boolean commits(int inEpoch, TopicIdPartition partition) {
         if (inEpoch == epoch) return true;
@@ -125,7 +129,7 @@ public record ConsumerMember(
         return epoch == ConsumerHeartbeat.LEAVES_FOR_NOW;
     }
 
-    /** All that it may be reading. */
+    /** The assigned partitions and those being revoked. */
     public List<TopicIdPartitions> held() {
         if (revoking.isEmpty()) return assigned;
         List<TopicIdPartitions> all = new ArrayList<>(assigned);

@@ -2,5 +2,5 @@ package akkord.actors.group.core.consumer;
 
 import java.util.List;
 
-/** All that survives of a group's members by the consumer protocol. */
+/** The persistent state of a consumer-protocol group's members. */
 public record ConsumerSnapshot(List<ConsumerMember> members, ConsumerTarget target) {}

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who is to have what.
+ * A target assignment.
  *
- * @param epoch of the group; grows with every target
- * @param assignor who decided it
- * @param metadataVersion of the cluster's image it was made from
- * @param topics those somebody reads, by name
- * @param members what each is to have, by its id
+ * @param epoch the group epoch, which increases with every target
+ * @param assignor the name of the assignor that computed it
+ * @param metadataVersion of the metadata image that it was computed from
+ * @param topics the subscribed topics, sorted by name
+ * @param members the partitions of each member, by member id
  */
 public record ConsumerTarget(
         int epoch,
@@ -20,7 +20,7 @@ public record ConsumerTarget(
         List<SubscribedTopic> topics,
         Map<String, List<TopicIdPartitions>> members) {
 
-    /** What a group without members, which never had any, is to have. */
+    /** The target of a group that has never had members. */
     public static final ConsumerTarget NONE = new ConsumerTarget(0, "", 0, List.of(), Map.of());
 
     public ConsumerTarget {

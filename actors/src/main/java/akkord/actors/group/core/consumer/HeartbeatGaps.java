@@ -3,8 +3,8 @@ package akkord.actors.group.core.consumer;
 import java.util.OptionalLong;
 
 /**
- * How far apart a member's heartbeats come, which the classic protocol does not tell. Only what lies between two heartbeats
- * of one generation counts: while members join, clients beat as they like.
+ * Measures a member's heartbeat interval, which the classic protocol does not report. Only gaps within one generation
+ * count, because heartbeats are irregular during a rebalance.
  */
 public final class HeartbeatGaps {
 
@@ -18,7 +18,7 @@ public final class HeartbeatGaps {
     private int lastGeneration = NONE;
     private long lastMillis;
 
-    /** A heartbeat of a generation in which all have their assignments. */
+    /** Records a heartbeat in a stable generation. */
     public void beat(int generation, long nowMillis) {
         if (generation == lastGeneration) {
             recent[next] = nowMillis - lastMillis;
@@ -29,7 +29,7 @@ public final class HeartbeatGaps {
         lastMillis = nowMillis;
     }
 
-    /** The longest of the last ten, in milliseconds; empty while there are too few to tell. */
+    /** The longest of the last ten gaps, in milliseconds; empty until there are enough samples. */
     public OptionalLong longestMillis() {
         if (observed < ENOUGH) return OptionalLong.empty();
         long longest = 0;

@@ -9,7 +9,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** When members were last heard of and what they said they read. Does not survive: members speak again. */
+/**
+ * The members' sessions, revocation deadlines and reported partitions. Not persisted: later heartbeats restore this
+ * state.
+ */
 public final class Liveness {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -27,27 +30,28 @@ public final class Liveness {
 
     private final Map<String, Sign> signs = new HashMap<>();
 
-    /** Its session lasts that long from now on. */
+    /** Restarts the member's session with this timeout. */
     public void heard(String id, long nowMillis, int sessionTimeoutMillis) {
         Sign sign = signs.computeIfAbsent(id, unknown -> new Sign());
         sign.session.heard(nowMillis, sessionTimeoutMillis);
     }
 
-    /** It goes on in its epoch. */
+    /** The member has sent a valid heartbeat in its epoch, so it is not expected to rejoin. */
     public void goesOn(String id) {
         Sign sign = signs.get(id);
         if (sign != null) sign.mayJoinAgain = false;
     }
 
-    /** It was told to join again, and to give up all that it reads before. */
+    /** The member was fenced, and must drop all its partitions and rejoin. */
     public void mustJoinAgain(String id) {
         Sign sign = signs.get(id);
         if (sign != null) sign.mayJoinAgain = true;
     }
 
     /**
-     * Whether a request to join says that it reads nothing. One that was on its way for long does not, if the member has joined and
-     * reads something by now: it is told to ask again, as only one does that wants to join.
+     * Whether to accept a join request, which implies that the member owns no partitions. If the member has reported
+     * partitions, the request may be a late duplicate and is refused once. Only a member that really wants to rejoin
+     * retries it.
      */
     public boolean joinsAgain(String id) {
         Sign sign = signs.get(id);
@@ -56,19 +60,19 @@ public final class Liveness {
         return false;
     }
 
-    /** It was told to come back within that time. */
+    /** Records the heartbeat interval that was sent to the member. */
     public void expectHeartbeat(String id, int withinMillis) {
         Sign sign = signs.get(id);
         if (sign != null) sign.expectedMillis = OptionalLong.of(withinMillis);
     }
 
-    /** One that is not told when to come back has come. */
+    /** Records a heartbeat of a classic member, whose interval must be measured. */
     public void beat(String id, int generation, long nowMillis) {
         Sign sign = signs.get(id);
         if (sign != null) sign.gaps.beat(generation, nowMillis);
     }
 
-    /** How far apart its heartbeats come, as it was told or as was seen; empty: not known. */
+    /** The member's heartbeat interval, as sent to it or as measured; empty if unknown. */
     public OptionalLong heartbeatMillis(String id) {
         Sign sign = signs.get(id);
         if (sign == null) return OptionalLong.empty();
@@ -81,7 +85,7 @@ public final class Liveness {
         if (sign != null) sign.session.connectionClosed(nowMillis, graceMillis);
     }
 
-    /** It says what it reads. */
+    /** Records the partitions that the member reports as owned. */
     public void reads(String id, Set<TopicIdPartition> partitions) {
         Sign sign = signs.get(id);
         if (sign == null) return;
@@ -89,41 +93,41 @@ public final class Liveness {
         sign.taken.addAll(partitions);
     }
 
-    /** What it said last; null: it has not said anything. */
+    /** The partitions that the member last reported as owned; null before its first report. */
     public @Nullable Set<TopicIdPartition> reads(String id) {
         Sign sign = signs.get(id);
         return sign == null ? null : sign.reads;
     }
 
-    /** What it has said that it reads at any time since it was given it. */
+    /** The partitions that the member has reported as owned at any time since they were assigned to it. */
     public Set<TopicIdPartition> taken(String id) {
         Sign sign = signs.get(id);
         return sign == null ? Set.of() : sign.taken;
     }
 
     /**
-     * It was told what to read, and speaks when it does that.
+     * Records that an assignment was sent. The member reports its partitions once it has applied it.
      *
-     * @param repeatsItself it has said all that it says, since it may have missed an answer
+     * @param repeatsItself whether the member sent a full request, because it may have missed a response
      */
     public void told(String id, Set<TopicIdPartition> partitions, boolean repeatsItself) {
         Sign sign = signs.get(id);
         if (sign != null) sign.mayStaySilent = repeatsItself && partitions.equals(sign.reads);
     }
 
-    /** Whether what it was told last may have been no news, so that it says nothing of it. */
+    /** Whether the last assignment may have been no change for the member, so that it sends no report. */
     public boolean mayStaySilent(String id) {
         Sign sign = signs.get(id);
         return sign != null && sign.mayStaySilent;
     }
 
-    /** It was told to give something up; one that was told before has no more time for that. */
+    /** Sets the revocation deadline, unless an earlier one is pending. */
     public void mustGiveUpBy(String id, long atMillis) {
         Sign sign = signs.get(id);
         if (sign != null) sign.giveUpByMillis = Math.min(sign.giveUpByMillis, atMillis);
     }
 
-    /** It reads these no more, and may be given them again. */
+    /** The member has revoked these partitions, which may later be assigned to it again. */
     public void hasGivenUp(String id, Collection<TopicIdPartition> partitions) {
         Sign sign = signs.get(id);
         if (sign == null) return;
@@ -144,7 +148,7 @@ public final class Liveness {
         return sign == null ? 0 : sign.session.heardMillis();
     }
 
-    /** For people: why its session is over. */
+    /** Why the session expired, for the log. */
     public String silence(String id, long nowMillis) {
         Sign sign = signs.get(id);
         return sign == null ? "was never heard of" : sign.session.silence(nowMillis);
@@ -155,7 +159,7 @@ public final class Liveness {
         return sign != null && sign.session.isOver(nowMillis);
     }
 
-    /** Whether it was told to give something up, or to join again, and has not done so. */
+    /** Whether a revocation or a rejoin is outstanding. */
     public boolean mustGiveUp(String id) {
         Sign sign = signs.get(id);
         return sign != null && sign.giveUpByMillis != NEVER;
@@ -166,7 +170,7 @@ public final class Liveness {
         return sign != null && sign.giveUpByMillis <= nowMillis;
     }
 
-    /** When the next of all these is over; Long.MAX_VALUE: never. */
+    /** The earliest session or revocation deadline; Long.MAX_VALUE if there is none. */
     public long nextDeadlineMillis() {
         long next = NEVER;
         for (Sign sign : signs.values())

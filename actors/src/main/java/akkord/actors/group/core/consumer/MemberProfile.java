@@ -10,13 +10,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member has said of itself. Members of share groups subscribe by name, and have nothing to give up: they say no more than that.
+ * The client details and subscription that a member has sent. Members of share groups have no regex, assignor or
+ * rebalance timeout.
  *
- * @param rebalanceTimeoutMillis how long it may take to give partitions up
- * @param topics names, in order
- * @param regex empty: none
- * @param assignor which one it would like; null: any
- * @param subject whose ACLs say which topics {@code regex} may find; null: all
+ * @param rebalanceTimeoutMillis how long the member may take to revoke partitions
+ * @param topics the subscribed names, sorted
+ * @param regex empty if there is none
+ * @param assignor the preferred assignor; null for any
+ * @param subject whose ACLs limit the topics that {@code regex} matches; null for no limit
  */
 public record MemberProfile(
         @Nullable String rackId,
@@ -28,7 +29,7 @@ public record MemberProfile(
         @Nullable String assignor,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AclSubject subject) {
 
-    /** Of a member whom no ACL limits. */
+    /** A profile that no ACL limits. */
     public MemberProfile(
             @Nullable String rackId,
             String clientId,
@@ -42,21 +43,21 @@ public record MemberProfile(
 
     private static final int AS_BEFORE = -1;
 
-    /** One that has said nothing yet. */
+    /** The profile before the first heartbeat. */
     public static final MemberProfile BLANK = new MemberProfile(null, "", "", 0, List.of(), "", null);
 
     public MemberProfile {
         topics = List.copyOf(topics);
     }
 
-    /** What a member by the classic protocol says when it joins. */
+    /** The profile from a classic JoinGroup request. */
     public static MemberProfile ofClassic(
             String clientId, String clientHost, int rebalanceTimeoutMillis, Collection<String> topics) {
         List<String> inOrder = topics.stream().distinct().sorted().toList();
         return new MemberProfile(null, clientId, clientHost, rebalanceTimeoutMillis, inOrder, "", null);
     }
 
-    /** With all that the heartbeat says anew. */
+    /** Applies the fields that are set in the heartbeat. */
     public MemberProfile with(ConsumerHeartbeat heartbeat) {
         String expression = Objects.requireNonNullElse(heartbeat.regex(), regex);
         return new MemberProfile(
@@ -72,7 +73,7 @@ public record MemberProfile(
                 expression.isEmpty() ? null : heartbeat.subject());
     }
 
-    /** As above. */
+    /** Applies the fields that are set in the heartbeat. */
     public MemberProfile with(ShareHeartbeat heartbeat) {
         return new MemberProfile(
                 heartbeat.rackId() == null ? rackId : heartbeat.rackId(),
@@ -88,7 +89,7 @@ public record MemberProfile(
         return said == null ? topics : said.stream().distinct().sorted().toList();
     }
 
-    /** Whether the same topics are wanted. */
+    /** Whether both have the same subscription. */
     public boolean wantsAs(MemberProfile other) {
         return topics.equals(other.topics) && regex.equals(other.regex) && Objects.equals(subject, other.subject);
     }

@@ -4,7 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** What members are told who are not who they say, or not as they say: in groups of every kind. */
+/** The errors for an unknown or fenced member and for a wrong epoch, in groups of every type. */
 public final class MemberRefusals {
 
     private MemberRefusals() {}

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who is near what: on which rack each member is, as far as it says so, and on which ones each partition has replicas.
+ * The racks of members and of partition replicas.
  *
- * @param ofMembers by member id
- * @param ofPartitions empty when no member has said where it is
+ * @param ofMembers by member id, for the members that have sent a rack
+ * @param ofPartitions empty if no member has sent a rack
  */
 public record Racks(Map<String, String> ofMembers, Map<TopicIdPartition, Set<String>> ofPartitions) {
 
-    /** Nobody is near anything. */
+    /** No rack information. */
     public static final Racks UNKNOWN = new Racks(Map.of(), Map.of());
 
     public Racks {
@@ -28,7 +28,7 @@ public record Racks(Map<String, String> ofMembers, Map<TopicIdPartition, Set<Str
         ofPartitions = Map.copyOf(ofPartitions);
     }
 
-    /** With the racks of the replicas that {@code image} has of {@code topics}. */
+    /** Looks up the replica racks of {@code topics} in {@code image}. */
     public static Racks of(Map<String, String> ofMembers, Collection<SubscribedTopic> topics, MetadataImage image) {
         if (ofMembers.isEmpty()) return UNKNOWN;
         Map<TopicIdPartition, Set<String>> ofPartitions = new HashMap<>();
@@ -56,13 +56,13 @@ public record Racks(Map<String, String> ofMembers, Map<TopicIdPartition, Set<Str
         return !ofMembers.isEmpty() && !ofPartitions.isEmpty();
     }
 
-    /** Whether a replica of it is on the member's rack. */
+    /** Whether the partition has a replica on the member's rack. */
     boolean isNear(String member, TopicIdPartition partition) {
         String rack = ofMembers.get(member);
         return rack != null && ofPartitions.getOrDefault(partition, Set.of()).contains(rack);
     }
 
-    /** Whether a replica of it is on the rack of some member. */
+    /** Whether the partition has a replica on any member's rack. */
     boolean isNearAnybody(TopicIdPartition partition) {
         return !Collections.disjoint(ofPartitions.getOrDefault(partition, Set.of()), ofMembers.values());
     }

@@ -11,9 +11,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Of each topic, everybody who wants it gets a run of partitions, the first ones one more: partitions of the same number
- * come together, where topics have equally many. Static members stand first, in the order of their instance ids, so that
- * a restart does not change who has what.
+ * Gives each subscriber of a topic a contiguous range of its partitions, the first subscribers one more. Topics with
+ * the same partition count are therefore co-partitioned. Static members come first, sorted by instance id, so that a
+ * restart does not change the assignment.
  */
 final class RangeAssignor implements Assignor {
 
@@ -38,7 +38,7 @@ final class RangeAssignor implements Assignor {
         return given;
     }
 
-    /** Whose run a partition is in. */
+    /** The index of the member whose range contains the partition. */
     private static int place(int partition, int count, int members) {
         int least = count / members;
         int withMore = count % members;

@@ -11,9 +11,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a member towards its target: first it gives up what is no longer its own, and only when it has said so
- * does it follow the target's epoch; then it gets what nobody else may be reading. What a member was told to give up
- * counts as read by it until a later heartbeat says otherwise.
+ * Moves a member one step towards its target assignment. It first revokes the partitions that it loses, and advances to
+ * the target's epoch only after it has reported that. It then gets the partitions that no other member may be reading.
+ * A partition counts as owned until a later heartbeat confirms its revocation.
  */
 public final class Reconciliation {
 
@@ -24,13 +24,13 @@ public final class Reconciliation {
     }
 
     /**
-     * What a member has said of what it reads.
+     * A member's report of its owned partitions.
      *
-     * @param reads in this heartbeat or an earlier one; null: it has not said yet
-     * @param taken what it has said at any time that it reads, since it was given it
-     * @param upToDate it knows what it is to read, and is not busy with anything that it was told before
-     * @param mayStaySilent it may have done all that it was told, and does not say so unless it is told something else
-     * @param allThereIs it reads nothing else, and takes up nothing else before it hears from us again
+     * @param reads from this heartbeat or an earlier one; null before the first report
+     * @param taken the partitions that it has reported at any time since they were assigned to it
+     * @param upToDate whether it knows its current assignment and is not still applying an earlier one
+     * @param mayStaySilent whether it may have applied its assignment but will not report until the assignment changes
+     * @param allThereIs whether it owns nothing else, and takes nothing else before the next response
      */
     public record Report(
             @Nullable Set<TopicIdPartition> reads,
@@ -39,13 +39,13 @@ public final class Reconciliation {
             boolean mayStaySilent,
             boolean allThereIs) {
 
-        /** Of a member that joins, by either protocol. */
+        /** The report of a joining member, in either protocol. */
         public static Report allThereIs(Set<TopicIdPartition> reads) {
             return new Report(reads, reads, true, false, true);
         }
     }
 
-    /** The member as it is to be; the same when there is nothing to do. */
+    /** The member after one step; unchanged if there is nothing to do. */
     public ConsumerMember next(ConsumerMember member, Report report) {
         ConsumerTarget target = group.target();
         if (!member.revoking().isEmpty() && !hasGivenUp(member, report))
@@ -58,9 +58,9 @@ public final class Reconciliation {
     }
 
     /**
-     * Who has read something and says that it does not any more, has given it up. But a member that was given something
-     * it has not read yet, and is to give it up at once, may be about to take it all the same, and then read it for a
-     * while, whatever it has reported before. It will not if it knows what it is to read, and reads just that.
+     * A partition is revoked if the member reported it as owned and no longer does. One that was assigned and revoked
+     * before the member reported it may still be taken up for a while. That is ruled out only when the member is up to
+     * date and owns exactly its assignment.
      */
     private static boolean hasGivenUp(ConsumerMember member, Report report) {
         Set<TopicIdPartition> reads = report.reads();
@@ -71,7 +71,10 @@ public final class Reconciliation {
         return report.upToDate() && TopicIdPartitions.of(reads).equals(member.assigned());
     }
 
-    /** Once it is told anew to give that up, it says that it has: whether it reads it by then, or never has. */
+    /**
+     * Reassigns the partitions being revoked. Revoking them again changes the assignment, which makes the member
+     * report, whether or not it took them.
+     */
     private static ConsumerMember givenBack(ConsumerMember member) {
         return member.inEpoch(member.epoch(), TopicIdPartitions.of(TopicIdPartitions.each(member.held())), List.of());
     }

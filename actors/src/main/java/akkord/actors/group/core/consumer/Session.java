@@ -1,6 +1,6 @@
 package akkord.actors.group.core.consumer;
 
-/** How long one member may be silent: for a session, or for less once its connection was closed. Does not survive. */
+/** A member's session timeout, which is shortened when its connection closes. Not persisted. */
 public final class Session {
 
     private static final long NOT_CLOSED = -1;
@@ -9,19 +9,19 @@ public final class Session {
     private long endsMillis;
     private long closedMillis = NOT_CLOSED;
 
-    /** It is there: whatever was taken for its end was none. */
+    /** Restarts the session, and cancels the effect of a closed connection. */
     public void heard(long nowMillis, long forMillis) {
         heardMillis = nowMillis;
         endsMillis = nowMillis + forMillis;
         closedMillis = NOT_CLOSED;
     }
 
-    /** It said its last word. */
+    /** Records when the member left. */
     public void left(long nowMillis) {
         heardMillis = Math.max(heardMillis, nowMillis);
     }
 
-    /** Its client has closed its connection: it has a grace to be heard of again, and never more than it had. */
+    /** Shortens the session to a grace period because the client has closed its connection. Never extends it. */
     public void connectionClosed(long nowMillis, long graceMillis) {
         if (graceMillis >= endsMillis - nowMillis) return;
         endsMillis = nowMillis + graceMillis;
@@ -40,7 +40,7 @@ public final class Session {
         return endsMillis <= nowMillis;
     }
 
-    /** Why it is over, for people. */
+    /** Why the session expired, for the log. */
     public String silence(long nowMillis) {
         return closedMillis == NOT_CLOSED
                 ? "was not heard of for " + (nowMillis - heardMillis) + " ms"

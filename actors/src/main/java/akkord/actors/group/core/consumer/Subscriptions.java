@@ -14,18 +14,18 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which topics members mean. Expressions are matched again only when a topic has come or gone. */
+/** Resolves subscriptions to topic names. Regex matches are cached until a topic is created or deleted. */
 public final class Subscriptions {
 
     private final Map<String, Set<String>> matches = new HashMap<>();
     private Map<TopicId, String> matchedOf = Map.of();
 
-    /** Why a member cannot subscribe by that expression; null: it can. */
+    /** Why the regex is invalid; null if it is valid. */
     public static @Nullable String problem(String regex) {
         return TopicRegex.problem(regex);
     }
 
-    /** Names of topics, some of which may not be there. */
+    /** The member's subscribed topic names. Some of the topics may not exist. */
     public Set<String> topics(MemberProfile member, MetadataImage image) {
         Set<String> topics = new TreeSet<>(member.topics());
         if (member.regex().isEmpty()) return topics;
@@ -49,7 +49,7 @@ public final class Subscriptions {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Forgets expressions that none of these uses. */
+    /** Evicts the regexes that none of these members uses. */
     public void keepOnly(Collection<MemberProfile> members) {
         Set<String> used = new HashSet<>();
         members.forEach(member -> used.add(member.regex()));

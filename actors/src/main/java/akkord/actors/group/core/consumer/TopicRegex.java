@@ -9,14 +9,14 @@ import java.util.regex.MatchResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names by regular expression, in RE2's syntax: matching takes time in proportion to the name, whatever the
- * expression. It must match the whole name: of a topic that is subscribed to, or of whatever else clients ask for so.
+ * A client's regular expression for topic names or other names, in RE2 syntax. It must match the whole name. Matching
+ * takes linear time in the name for any expression.
  */
 public final class TopicRegex {
 
     private static final int CHARS_MAX = 1_000;
 
-    /** What the repetitions of an expression may come to when they stand inside each other: each is written out. */
+    /** The maximum product of the repetition counts, because RE2 expands nested repetitions. */
     private static final long REPEATED_MAX = 10_000;
 
     private static final java.util.regex.Pattern COUNT =
@@ -24,7 +24,7 @@ public final class TopicRegex {
 
     private final Pattern pattern;
 
-    /** @param expression one that {@link #problem} finds nothing wrong with */
+    /** @param expression must have passed {@link #problem} */
     TopicRegex(String expression) {
         pattern = Pattern.compile(expression);
     }
@@ -40,7 +40,7 @@ public final class TopicRegex {
         return pattern.matches(topic);
     }
 
-    /** Why it cannot be used; null: it can. */
+    /** Why the expression is invalid; null if it is valid. */
     static @Nullable String problem(String expression) {
         if (expression.length() > CHARS_MAX)
             return "it has " + expression.length() + " characters, more than " + CHARS_MAX;

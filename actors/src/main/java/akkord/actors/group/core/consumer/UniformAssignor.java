@@ -17,10 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everybody gets about as many partitions as everybody else, and keeps as many of its own as that allows. Where all want
- * the same topics, shares differ by one at most; otherwise no partition can be moved so that two shares come closer. Of what
- * is to be given, members get what has a replica on their rack, as far as there is such, and give up what has none first; what
- * somebody has is not moved because another one is nearer.
+ * A balanced and sticky assignor. With identical subscriptions, the members' partition counts differ by at most one;
+ * otherwise no single move can bring two counts closer. Members preferably get partitions with a replica on their rack,
+ * and give up the others first. A partition is never moved only because of racks.
  */
 final class UniformAssignor implements Assignor {
 
@@ -48,7 +47,7 @@ final class UniformAssignor implements Assignor {
         return given;
     }
 
-    /** Who has more than the others keeps the one more, as long as there are any over. */
+    /** For identical subscriptions. The members with the most partitions keep the extra ones of an uneven division. */
     private static void byQuota(
             Racks racks, Map<String, SortedSet<TopicIdPartition>> given, SortedSet<TopicIdPartition> free) {
         int total = free.size() + given.values().stream().mapToInt(Set::size).sum();
@@ -71,7 +70,10 @@ final class UniformAssignor implements Assignor {
         }
     }
 
-    /** In the order in which a member gives up: what is far from it, that which is near others before the rest; the last first. */
+    /**
+     * The order of revocation: partitions without a replica on the member's rack first, starting with those on another
+     * member's rack. Ties are in descending order.
+     */
     private static List<TopicIdPartition> farFirst(Racks racks, String member, SortedSet<TopicIdPartition> own) {
         List<TopicIdPartition> order = new ArrayList<>(own);
         Collections.reverse(order);
@@ -81,7 +83,10 @@ final class UniformAssignor implements Assignor {
         return order;
     }
 
-    /** To who is near and has least, until all who are near have enough; what few are near to goes first. */
+    /**
+     * Gives each partition to the least loaded member on one of its racks, up to {@code enough} each. Partitions with
+     * the fewest such members go first.
+     */
     private static void dealNear(
             Racks racks, Map<String, SortedSet<TopicIdPartition>> given, SortedSet<TopicIdPartition> free, int enough) {
         Map<TopicIdPartition, List<String>> near = new TreeMap<>(free.comparator());
@@ -102,7 +107,7 @@ final class UniformAssignor implements Assignor {
         }
     }
 
-    /** One for each in turn, so that a topic is not one member's, until everybody has enough or nothing is left. */
+    /** Assigns round-robin, up to {@code enough} each, so that a topic is spread over the members. */
     private static void deal(
             Map<String, SortedSet<TopicIdPartition>> given, SortedSet<TopicIdPartition> free, int enough) {
         Queue<SortedSet<TopicIdPartition>> needy = new ArrayDeque<>();
@@ -127,12 +132,12 @@ final class UniformAssignor implements Assignor {
                 each -> readers.getOrDefault(each.topic(), List.of()).size()));
         for (TopicIdPartition each : rareFirst) {
             List<String> nearFirst = new ArrayList<>(readers.getOrDefault(each.topic(), List.of()));
-            // keeps the order of those who are as near, and of equally poor ones the first is taken
+            // the sort is stable, and the first of equally loaded members is chosen
             nearFirst.sort(Comparator.comparing(member -> !task.racks().isNear(member, each)));
             SortedSet<TopicIdPartition> poorest = poorest(nearFirst, given);
             if (poorest != null) poorest.add(each);
         }
-        // each move brings two shares closer, so that there is an end
+        // terminates because each move brings two partition counts closer
         boolean moved = true;
         while (moved) moved = moveOne(given, readers);
     }

@@ -19,22 +19,22 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the members of a group want of the topics there are, and what has become of these since a target was made. */
+/** Resolves a group's subscriptions to existing topics, and detects changes since the last target assignment. */
 public final class WantedTopics {
 
     private final Subscriptions subscriptions = new Subscriptions();
 
-    /** The image that was looked at last; images do not change. */
+    /** The last image checked. Images are immutable, so it is compared by identity. */
     private @Nullable MetadataImage seen;
 
-    /** Members are not who they were. */
+    /** Evicts cached regex matches after a change of members. */
     public void membersChanged(Collection<MemberProfile> members) {
         subscriptions.keepOnly(members);
     }
 
     /**
-     * Whether the image was not looked at yet, and may be: a coordinator that has just moved here may know less of the
-     * cluster than its predecessor.
+     * Whether the image is unchecked and not older than the target. A coordinator that has just moved may have older
+     * metadata than its predecessor.
      */
     public boolean isNews(MetadataImage image, ConsumerTarget former) {
         if (image == seen || image.version() < former.metadataVersion()) return false;
@@ -42,7 +42,7 @@ public final class WantedTopics {
         return true;
     }
 
-    /** Every topic that is there and that somebody wants, by name. */
+    /** The subscribed topics that exist, by name. */
     public SortedMap<String, SubscribedTopic> of(
             Collection<MemberProfile> members, ConsumerTarget former, MetadataImage image) {
         Map<String, SubscribedTopic> known =
@@ -64,12 +64,12 @@ public final class WantedTopics {
                 : new SubscribedTopic(name, topic.id(), topic.partitions().size());
     }
 
-    /** A sentence for each topic that is not what it was; none: nothing has changed. */
+    /** A description of each changed topic; empty if none has changed. */
     public static List<String> changes(ConsumerTarget former, SortedMap<String, SubscribedTopic> now) {
         return changes(former.topics(), now);
     }
 
-    /** As above. */
+    /** See {@link #changes(ConsumerTarget, SortedMap)}. */
     public static List<String> changes(List<SubscribedTopic> former, SortedMap<String, SubscribedTopic> now) {
         List<String> changes = new ArrayList<>();
         Map<String, SubscribedTopic> before = byName(former);
@@ -90,7 +90,7 @@ public final class WantedTopics {
         return topics;
     }
 
-    /** What an assignor is to know of a member that is to have {@code has} so far. */
+    /** The assignor's input for a member whose previous target assignment is {@code has}. */
     public Candidate candidate(
             MemberProfile member,
             @Nullable String instanceId,

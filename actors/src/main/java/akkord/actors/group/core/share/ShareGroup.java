@@ -18,18 +18,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members, what each is to read, and of which partitions there is state: of all that anybody was ever to read. Has no
- * collections before there is something for them: most groups are none that share.
+ * The members of a share group, their target assignment, and the partitions with state: all that were ever assigned.
+ * The collections are allocated lazily, because most groups are not share groups.
  */
 public final class ShareGroup {
 
     private Map<String, ShareMember> members = Map.of();
     private SortedSet<TopicIdPartition> kept = Collections.emptySortedSet();
 
-    /** Of what is kept: partitions that their topics got, or that were made anew with them, when the group knew these already. */
+    /** The subset of {@link #kept} that was added to a known topic, or belongs to a known topic that was recreated. */
     private SortedSet<TopicIdPartition> later = Collections.emptySortedSet();
 
-    /** Topics that members are subscribed to, as they were last: each may be gone, and come again as another one. */
+    /** The last known id of each subscribed topic, to detect that a topic was deleted and recreated. */
     private Map<String, TopicId> read = Map.of();
 
     private boolean furnished;
@@ -55,7 +55,7 @@ public final class ShareGroup {
         furnished = true;
     }
 
-    /** A new member, or one that has changed. */
+    /** Adds or updates a member. */
     public void keep(ShareMember member) {
         furnish();
         members.put(member.id(), member);
@@ -89,19 +89,19 @@ public final class ShareGroup {
         return !from.isEmpty() && from.first().topic().equals(topic);
     }
 
-    /** Whether its topic got it when the group knew the topic already; also if the group has yet to hear of it. */
+    /** Whether the partition was added after the group first knew its topic, even if no target includes it yet. */
     public boolean isLater(TopicIdPartition partition) {
         return later.contains(partition) || (!kept.contains(partition) && knows(partition.topic()));
     }
 
-    /** There is state of these. */
+    /** Records that these partitions have state. */
     public void keepShares(Collection<TopicIdPartitions> partitions, long metadataVersion) {
         furnish();
         kept.addAll(TopicIdPartitions.each(partitions));
         keptVersion = Math.max(keptVersion, metadataVersion);
     }
 
-    /** There is no state of these any more. */
+    /** Records that these topics no longer have state. */
     public void dropShares(Collection<TopicId> topics) {
         furnish();
         kept.removeIf(each -> topics.contains(each.topic()));
@@ -130,7 +130,7 @@ public final class ShareGroup {
         return members.values();
     }
 
-    /** A copy, for those who remove members on the way. */
+    /** A copy, so that the caller can remove members while iterating. */
     public List<ShareMember> list() {
         return new ArrayList<>(members.values());
     }
@@ -143,7 +143,7 @@ public final class ShareGroup {
         return members.size();
     }
 
-    /** Whether everybody has heard what it is to read. */
+    /** Whether all members have received the current target assignment. */
     public boolean settled() {
         return members.values().stream().allMatch(member -> member.epoch() == target.epoch());
     }
@@ -156,7 +156,7 @@ public final class ShareGroup {
         return TopicIdPartitions.of(kept);
     }
 
-    /** Of the cluster's image in which all that is kept was there. */
+    /** The version of a metadata image that contained all kept partitions. */
     public long keptVersion() {
         return keptVersion;
     }

@@ -6,11 +6,11 @@ import akkord.protocol.group.TopicIdPartitions;
 import java.util.List;
 
 /**
- * One member: all that survives of it.
+ * The persistent state of a share group's member.
  *
- * @param epoch of the target it was told last; {@link ShareHeartbeat#JOINS} before it was told any
- * @param previousEpoch the one before, which it may still name when an answer was lost
- * @param assigned what it was told to read
+ * @param epoch of the last target sent to it; {@link ShareHeartbeat#JOINS} before the first
+ * @param previousEpoch which the member may still send if a response was lost
+ * @param assigned the last assignment sent to it
  */
 public record ShareMember(
         String id, MemberProfile profile, int epoch, int previousEpoch, List<TopicIdPartitions> assigned) {
@@ -19,7 +19,7 @@ public record ShareMember(
         assigned = List.copyOf(assigned);
     }
 
-    /** One that has nothing yet. */
+    /** A new member without partitions. */
     public static ShareMember fresh(String id, MemberProfile profile) {
         return new ShareMember(id, profile, ShareHeartbeat.JOINS, ShareHeartbeat.JOINS, List.of());
     }
@@ -28,7 +28,7 @@ public record ShareMember(
         return new ShareMember(id, said, epoch, previousEpoch, assigned);
     }
 
-    /** It is told of a target. */
+    /** The member after it was sent this target. */
     public ShareMember inEpoch(int newEpoch, List<TopicIdPartitions> newAssigned) {
         return newEpoch == epoch ? this : new ShareMember(id, profile, newEpoch, epoch, newAssigned);
     }

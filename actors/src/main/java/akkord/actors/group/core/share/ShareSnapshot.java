@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * All that survives of a share group's members, and of which partitions the group keeps state.
+ * The persistent state of a share group: its members and the partitions with state.
  *
- * @param keptVersion of the cluster's image in which all that is kept was there
- * @param later of what is kept, partitions that their topics got when the group knew these already; null: written by an older
- *     Akkord, which did not know
+ * @param keptVersion the version of a metadata image that contained all kept partitions
+ * @param later the kept partitions that were added after the group first knew their topic; null in snapshots of older
+ *     versions
  */
 public record ShareSnapshot(
         List<ShareMember> members,

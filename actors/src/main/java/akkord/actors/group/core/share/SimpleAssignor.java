@@ -15,19 +15,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Every partition gets at least one reader, and every member something to read of what it wants: with more members than
- * partitions several read the same. Where all want the same topics, shares differ by one partition at most; otherwise
- * that holds for each topic among those who want it. Members keep what they have as far as that allows. The same task is
- * always done in the same way.
+ * The deterministic, sticky assignor of share groups. Every partition gets at least one member and every member at
+ * least one subscribed partition, so surplus members share partitions. With identical subscriptions, the members'
+ * partition counts differ by at most one; otherwise this holds for each topic among its subscribers.
  */
 public final class SimpleAssignor {
 
-    /** What members, and those who describe a group, are told. */
+    /** The name in descriptions of a group. */
     public static final String NAME = "simple";
 
     private SimpleAssignor() {}
 
-    /** @return by member id, of every member */
+    /** @return the partitions of every member, by member id */
     public static Map<String, SortedSet<TopicIdPartition>> assign(AssignmentTask task) {
         Map<String, SortedSet<TopicIdPartition>> given = new TreeMap<>();
         task.members().keySet().forEach(id -> given.put(id, new TreeSet<>()));
@@ -46,7 +45,7 @@ public final class SimpleAssignor {
         return given;
     }
 
-    /** All partitions of these topics among these members, who all want them. */
+    /** Assigns all partitions of these topics to these members, which all subscribe to them. */
     private static void share(
             AssignmentTask task,
             Iterable<String> readers,
@@ -56,7 +55,7 @@ public final class SimpleAssignor {
         List<Reader> sharers = new ArrayList<>();
         for (String id : readers) sharers.add(new Reader(id, pool.of(task, id)));
         if (sharers.isEmpty() || pool.isEmpty()) return;
-        // who has most keeps the one more that some get, so that little moves
+        // the members with the most partitions keep the extra ones, which minimizes moves
         sharers.sort(
                 Comparator.comparing((Reader reader) -> -reader.had().size()).thenComparing(Reader::id));
         int sharing = (pool.size() + sharers.size() - 1) / pool.size();
@@ -82,7 +81,7 @@ public final class SimpleAssignor {
         }
     }
 
-    /** Partitions with how many read each, those that fewest read first. */
+    /** Partitions sorted by their number of readers, fewest first. */
     private static final class Pool {
 
         private record Place(int readers, TopicIdPartition partition) {}
@@ -107,7 +106,7 @@ public final class SimpleAssignor {
             return readers.size();
         }
 
-        /** What the member had of this so far. */
+        /** The member's previous partitions in this pool. */
         SortedSet<TopicIdPartition> of(AssignmentTask task, String id) {
             SortedSet<TopicIdPartition> had =
                     new TreeSet<>(Objects.requireNonNull(task.members().get(id), "readers are members")
@@ -116,7 +115,7 @@ public final class SimpleAssignor {
             return had;
         }
 
-        /** Of what the reader has, that which fewest read. */
+        /** Lets the reader keep previous partitions, those with the fewest readers first. */
         void keep(Reader reader, int quota, int sharing) {
             reader.had().stream()
                     .filter(each -> readers.getOrDefault(each, 0) < sharing)
@@ -127,7 +126,7 @@ public final class SimpleAssignor {
                     .forEach(each -> give(each, reader));
         }
 
-        /** There are always enough that the reader does not have: nobody gets more than there are. */
+        /** Fills the reader's quota. That always succeeds, because no quota exceeds the number of partitions. */
         void fill(Reader reader, int quota) {
             while (reader.gets().size() < quota) {
                 Place least = byReaders.stream()

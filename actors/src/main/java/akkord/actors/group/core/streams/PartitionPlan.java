@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many partitions the topics of a topology must have, and so how many tasks there are. The application's own topics get
- * the numbers that Apache Kafka's brokers give them, since state is kept by them.
+ * The partition counts that a topology's topics need, and the resulting task counts. Internal topics get the same
+ * counts as on Apache Kafka, because the application's state is partitioned by them.
  *
- * @param tasks by subtopology; empty while topics that it reads are missing or do not fit
- * @param missing topics of the application's own that are to be made
- * @param problem why nobody can work yet; null: all topics are there
+ * @param tasks the task count by subtopology; empty while source topics are missing or partition counts do not fit
+ * @param missing the internal topics to create
+ * @param problem why the application cannot run yet; null if all topics exist
  */
 public record PartitionPlan(
         SortedMap<String, Integer> tasks,
@@ -38,7 +38,7 @@ public record PartitionPlan(
         }
     }
 
-    /** What is wrong with a topology whatever topics there are; null: nothing. */
+    /** Why the topology is invalid regardless of the existing topics; null if it is valid. */
     public static @Nullable String flaw(Topology topology) {
         Map<String, Integer> counts = new TreeMap<>();
         for (Subtopology each : topology.subtopologies()) each.sources().forEach(topic -> counts.put(topic, ANY));
@@ -55,7 +55,7 @@ public record PartitionPlan(
                         + ", but nothing that comes from other topics is written to them";
     }
 
-    /** @param existing partitions of the cluster's topics, by name */
+    /** @param existing the partition counts of the cluster's topics, by name */
     public static PartitionPlan of(Topology topology, Map<String, Integer> existing) {
         Set<String> unread = new TreeSet<>();
         for (Subtopology each : topology.subtopologies()) unread.addAll(each.sources());
@@ -113,7 +113,9 @@ public record PartitionPlan(
                 new StreamsStatus(Kind.MISSING_INTERNAL_TOPICS, "topics of the application are being made: " + names));
     }
 
-    /** A topic through which subtopologies speak has the partitions of the largest one read by who writes it. */
+    /**
+     * A repartition topic without a fixed count gets that of the largest input topic of the subtopology that writes it.
+     */
     private static void decideRepartitions(Topology topology, Map<String, Integer> counts) {
         repartitions(topology).forEach((name, topic) -> {
             if (topic.partitions() > 0) counts.put(name, topic.partitions());
@@ -136,7 +138,7 @@ public record PartitionPlan(
         return all;
     }
 
-    /** Zero: not known of any topic it reads. */
+    /** The largest partition count of the subtopology's input topics; zero if none is known. */
     private static int most(Subtopology subtopology, Map<String, Integer> counts) {
         return subtopology.reads().stream()
                 .mapToInt(topic -> counts.getOrDefault(topic, 0))
@@ -144,7 +146,7 @@ public record PartitionPlan(
                 .orElse(0);
     }
 
-    /** Topics that are joined have equally many partitions: as many as the ones that are not the application's to change. */
+    /** Gives co-partitioned topics the same count: that of the topics with a fixed count, or else the largest. */
     private static void align(
             List<String> together, Map<String, InternalTopic> repartitions, Map<String, Integer> counts) throws Unfit {
         SortedMap<String, Integer> given = new TreeMap<>();

@@ -3,10 +3,10 @@ package akkord.actors.group.core.streams;
 import java.util.List;
 
 /**
- * How tasks are shared out, as the group's settings say.
+ * The group's settings for task assignment.
  *
- * @param standbys copies of each task's state besides the one that is worked with
- * @param spreadBy tags of members; copies go to members that differ in them
+ * @param standbys the number of standby replicas of each stateful task
+ * @param spreadBy the client tags in which the members with a task's replicas should differ
  */
 public record SharingRules(int standbys, List<String> spreadBy) {
 

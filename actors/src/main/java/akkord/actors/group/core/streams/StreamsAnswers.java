@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** What members of a streams group are told: all that they have not heard of yet. */
+/** Builds heartbeat responses, with all changes that the member has not received yet. */
 final class StreamsAnswers {
 
     private final StreamsGroup group;
@@ -51,8 +51,8 @@ final class StreamsAnswers {
     }
 
     /**
-     * Kafka's client gives an application up whose topics are missing for two heartbeats, and warns people of whatever else it is
-     * told with each.
+     * Avoids needless heartbeats: Kafka's client fails if source topics are missing for two heartbeats, and logs a
+     * warning for every other status in each response.
      */
     private int heartbeatMillis(List<StreamsStatus> status, long delayMillis) {
         boolean patient = status.stream().anyMatch(each -> each.kind() == Kind.MISSING_SOURCE_TOPICS);
@@ -85,7 +85,7 @@ final class StreamsAnswers {
         return status;
     }
 
-    /** One entry for each member: of a process with several, who asks adds them up. */
+    /** One entry for each member. The receiver merges the entries of members in the same process. */
     private List<EndpointPartitions> endpoints() {
         List<EndpointPartitions> all = new ArrayList<>();
         for (StreamsMember member : group.all()) {

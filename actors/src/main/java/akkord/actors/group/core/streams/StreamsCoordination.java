@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** All that the coordinator of a streams group does. The time must not go back. */
+/** The entry point to the rules of a streams group. The time passed in must not decrease. */
 public final class StreamsCoordination {
 
     private static final byte[] NOTHING = {};
@@ -48,7 +48,11 @@ public final class StreamsCoordination {
         heartbeats.heartbeat(beat, to, nowMillis);
     }
 
-    /** Topics that were to be made for the application, and were not. @param why by name; none: all were made */
+    /**
+     * Reports the internal topics that could not be created.
+     *
+     * @param why the errors by topic name; empty if all were created
+     */
     public void topicsRefused(Map<String, String> why) {
         targets.refused(why);
     }
@@ -58,7 +62,7 @@ public final class StreamsCoordination {
         members.recovered(nowMillis);
     }
 
-    /** For long nobody could be heard of, though they may have asked. */
+    /** Restarts the members' sessions after the coordinator was blocked and could not handle their heartbeats. */
     public void heldUp(long nowMillis) {
         members.heardAll(nowMillis);
     }
@@ -72,18 +76,18 @@ public final class StreamsCoordination {
         return members.nextDeadlineMillis();
     }
 
-    /** When members were last heard of. */
+    /** The members' sessions. */
     public Liveness liveness() {
         return liveness;
     }
 
-    /** Whether it may be dead when its connection closes: a static one is to restart unnoticed. */
+    /** Whether a closed connection shortens the member's session. A static member may restart without a rebalance. */
     public boolean mayBeHastened(String memberId) {
         StreamsMember member = group.find(memberId);
         return member != null && member.instanceId() == null;
     }
 
-    /** Of a commit of one partition; null: none. */
+    /** Validates the commit of one partition; null means valid. */
     public @Nullable Refusal commitProblem(String memberId, int epoch, TopicPartition partition) {
         StreamsMember member = group.find(memberId);
         return member != null && member.commits(epoch, group.topics().readerOf(partition))
@@ -91,14 +95,14 @@ public final class StreamsCoordination {
                 : epochProblem(memberId, epoch);
     }
 
-    /** Of a question for what was committed; null: none. */
+    /** Validates the member epoch of an offset fetch or commit; null means valid. */
     public @Nullable Refusal epochProblem(String memberId, int epoch) {
         StreamsMember member = group.find(memberId);
         if (member == null) return MemberRefusals.unknownMember(memberId);
         return member.epoch() == epoch ? null : MemberRefusals.staleEpoch(epoch, member.epoch());
     }
 
-    /** @param phase of the group, as others are told */
+    /** @param phase the group's phase to report */
     public StreamsDescribed describe(GroupPhase phase) {
         return new StreamsDescribed(
                 null,
@@ -110,7 +114,7 @@ public final class StreamsCoordination {
                 group.all().stream().map(this::described).toList());
     }
 
-    /** Without what they run: the classic protocol has no words for it. */
+    /** The members without their tasks, which the classic protocol cannot express. */
     public List<DescribedMember> classicMembers() {
         return group.all().stream()
                 .map(member -> new DescribedMember(
@@ -142,7 +146,7 @@ public final class StreamsCoordination {
                 group.target().of(member.id()));
     }
 
-    /** With the partitions that topics of the application's own have. */
+    /** The topology, with the actual partition counts of its internal topics. */
     private @Nullable Topology topology() {
         Topology topology = group.topology();
         if (topology == null) return null;

@@ -15,12 +15,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's topology, its members, what each may be running, and what each is to run. Has no maps before it has
- * members: most groups are none of Kafka Streams.
+ * The topology and members of a streams group, with their current and target tasks. The maps are allocated lazily,
+ * because most groups are not streams groups.
  */
 public final class StreamsGroup {
 
-    /** In a process one thread at most works with the state of a task. */
+    /** A task's state in one process, which at most one thread may use. */
     private record Copy(String process, TaskId task) {}
 
     private Map<String, StreamsMember> members = Map.of();
@@ -35,7 +35,7 @@ public final class StreamsGroup {
     private int endpointsRevision;
     private @Nullable String endedBy;
 
-    /** Null: to be derived anew. */
+    /** A cache; null after a change of topology or target. */
     private @Nullable TaskTopics topics;
 
     public void clear() {
@@ -63,7 +63,7 @@ public final class StreamsGroup {
         furnished = true;
     }
 
-    /** A new member, or one that has changed. */
+    /** Adds or updates a member. */
     public void keep(StreamsMember member) {
         furnish();
         StreamsMember former = members.get(member.id());
@@ -75,7 +75,10 @@ public final class StreamsGroup {
         if (member.away()) forgetEndOnceAllAreGone();
     }
 
-    /** Static members that are away have ended, too, and are to work when they are back. */
+    /**
+     * Clears the shutdown request once all members have stopped. Absent static members count as stopped, and must run
+     * when they return.
+     */
     private void forgetEndOnceAllAreGone() {
         if (endedBy != null && members.values().stream().allMatch(StreamsMember::away)) endedBy = null;
     }
@@ -88,7 +91,7 @@ public final class StreamsGroup {
         judge(member);
     }
 
-    /** The next process of a static member gets its place in the target. */
+    /** Replaces a static member by its new process, in the target assignment too. */
     public void replace(String formerId, StreamsMember by) {
         remove(formerId);
         Map<String, Tasks> moved = new HashMap<>(target.members());
@@ -166,7 +169,11 @@ public final class StreamsGroup {
         return id == null ? null : members.get(id);
     }
 
-    /** Whether that member may run the task at once. @param active rather than keep its state */
+    /**
+     * Whether the member can take the task without waiting for another member to release it.
+     *
+     * @param active true for an active task, false for a standby or warm-up task
+     */
     boolean freeFor(StreamsMember member, TaskId task, boolean active) {
         String copy = copies.get(new Copy(member.profile().processId(), task));
         if (copy != null && !copy.equals(member.id())) return false;
@@ -178,7 +185,7 @@ public final class StreamsGroup {
         return members.values();
     }
 
-    /** A copy, for those who remove members on the way. */
+    /** A copy, so that the caller can remove members while iterating. */
     public List<StreamsMember> list() {
         return new ArrayList<>(members.values());
     }
@@ -191,12 +198,12 @@ public final class StreamsGroup {
         return members.size();
     }
 
-    /** Whether everybody who is there runs what it is to run. */
+    /** Whether all members, except absent static ones, have reached their target assignment. */
     public boolean settled() {
         return unsettled.isEmpty();
     }
 
-    /** Where a group with members stands. */
+    /** The phase of a non-empty group. */
     public GroupPhase phase() {
         if (target.problem() != null) return GroupPhase.NOT_READY;
         boolean waits =
@@ -205,7 +212,7 @@ public final class StreamsGroup {
         return settled() ? GroupPhase.STABLE : GroupPhase.RECONCILING;
     }
 
-    /** Whether that member does. */
+    /** Whether this member has reached its target assignment. */
     boolean settled(String id) {
         return !unsettled.contains(id);
     }
@@ -214,29 +221,32 @@ public final class StreamsGroup {
         return target;
     }
 
-    /** Null: no member has said what the application does. */
+    /** Null until a member has sent the topology. */
     public @Nullable Topology topology() {
         return topology;
     }
 
-    /** What the application's tasks read, of the topics there were when the target was made. */
+    /** The input partitions of the tasks, as of the current target. */
     public TaskTopics topics() {
         TaskTopics derived = topics;
         if (derived == null) topics = derived = new TaskTopics(topology, target.topics());
         return derived;
     }
 
-    /** Grows with everything that members are told of. */
+    /** Increases with every change that members must receive. */
     public int revision() {
         return revision;
     }
 
-    /** Who has not heard of this one does not know where state can be asked for. */
+    /** The revision of the last change to the endpoints for interactive queries. */
     public int endpointsRevision() {
         return endpointsRevision;
     }
 
-    /** The member that has asked all of them to end, until the last one has, be it for now; null: nobody has. */
+    /**
+     * The member that requested the application's shutdown, or null. Cleared when the last member has left, even
+     * temporarily.
+     */
     public @Nullable String endedBy() {
         return endedBy;
     }

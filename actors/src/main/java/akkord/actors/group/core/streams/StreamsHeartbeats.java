@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one request of a streams group's members: one joins, says what it runs, and hears what it is to run. Every heartbeat brings
- * its sender, and nobody else, one step nearer to its target.
+ * Handles StreamsGroupHeartbeat: a member joins, reports its tasks and receives its assignment. Each heartbeat moves
+ * only its sender one step towards its target assignment.
  */
 final class StreamsHeartbeats {
 
@@ -52,7 +52,7 @@ final class StreamsHeartbeats {
     }
 
     void heartbeat(StreamsHeartbeat beat, Consumer<StreamsHeartbeatSeen> to, long now) {
-        // whoever was told to come when tasks are given is not to come in vain
+        // the heartbeat may be timed for the end of the assignment delay, so a due assignment is computed first
         targets.timePassed(now);
         if (beat.memberEpoch() < StreamsHeartbeat.JOINS) {
             members.leave(beat, to, now);
@@ -77,7 +77,7 @@ final class StreamsHeartbeats {
         return topologyProblem(known, topology);
     }
 
-    /** Whoever is by itself brings what topology it likes. */
+    /** A member that is alone in the group may bring any topology. */
     private @Nullable Refusal topologyProblem(@Nullable StreamsMember known, Topology topology) {
         Topology current = group.topology();
         boolean alone = group.isEmpty() || (known != null && group.size() == 1);
@@ -113,8 +113,8 @@ final class StreamsHeartbeats {
     }
 
     /**
-     * It did not hear the answer, or has lost what it ran. A request that was sent long ago says the same: so what it has, or is to
-     * give up, is its own until it has said otherwise.
+     * The member missed the join response or has lost its tasks. A late duplicate looks the same, so its assigned and
+     * revoking tasks stay its own until it reports otherwise.
      */
     private void joinAgain(StreamsMember known, StreamsHeartbeat beat, boolean otherTopology, long now) {
         StreamsMember said = known.with(known.profile().with(beat)).toldAgain(group.revision() + 1);
@@ -125,7 +125,7 @@ final class StreamsHeartbeats {
         update(known, said, otherTopology, now);
     }
 
-    /** Another process of a static member goes on with what the former one had, and nobody else notices. */
+    /** A new process of a static member takes over the target assignment of the old one, without a rebalance. */
     private void replace(StreamsMember former, StreamsHeartbeat beat, boolean otherTopology, long now) {
         StreamsMember by = former.with(former.profile().with(beat)).replacedBy(beat.memberId());
         reports.forget(former.id());
@@ -144,7 +144,7 @@ final class StreamsHeartbeats {
         Refusal why = members.identityProblem(beat.memberId(), beat.instanceId());
         StreamsMember member = group.find(beat.memberId());
         if (why != null || member == null) return why == null ? MemberRefusals.unknownMember(beat.memberId()) : why;
-        // whoever has not heard the last answers names an earlier epoch, and is told anew
+        // a member that missed responses sends an earlier epoch, and gets its assignment again
         return beat.memberEpoch() <= member.epoch()
                 ? null
                 : MemberRefusals.fencedEpoch(beat.memberEpoch(), member.epoch());
@@ -161,7 +161,7 @@ final class StreamsHeartbeats {
         else serve(beat, to, now);
     }
 
-    /** A new coordinator does not know what a member runs that has said so to its predecessor. */
+    /** Whether the member must repeat a task report that only the previous coordinator received. */
     private boolean mustSayAgain(StreamsMember member, StreamsHeartbeat beat) {
         return !group.settled(member.id()) && reports.isUnknown(member.id()) && beat.heardRevision() >= member.toldIn();
     }
@@ -171,7 +171,7 @@ final class StreamsHeartbeats {
         reports.heard(member, beat);
     }
 
-    /** One step, and the answer. */
+    /** Makes one reconciliation step and sends the response. */
     private void serve(StreamsHeartbeat beat, Consumer<StreamsHeartbeatSeen> to, long now) {
         String id = beat.memberId();
         StreamsMember before = Objects.requireNonNull(group.find(id), "a member is served");

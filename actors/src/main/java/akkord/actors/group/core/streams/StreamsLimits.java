@@ -6,16 +6,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What holds for members of streams groups. Milliseconds, but for counts.
+ * Limits for members of streams groups.
  *
- * @param heartbeatMillis what members are told to say something within, at most
- * @param heartbeatPerMemberMillis the same for each member there is: fewer come more often, since one hears only when it comes
- *     what others have left to it
- * @param soonestHeartbeatMillis nobody is told to come more often
+ * @param heartbeatMillis the maximum heartbeat interval
+ * @param heartbeatPerMemberMillis the heartbeat interval per member in the group. Small groups beat more often, because
+ *     a member learns of released tasks only from a heartbeat
+ * @param soonestHeartbeatMillis the minimum heartbeat interval
  * @param initialDelayMillis how long the first member of a group waits for others
- * @param assignmentIntervalMillis how long members that come later wait for others that come with them
- * @param offsetIntervalMillis how often members say how far the state of their tasks has come
- * @param acceptableLag records that a copy of a task's state may be behind to be good enough
+ * @param assignmentIntervalMillis how long later members wait for others that join with them
+ * @param offsetIntervalMillis how often members report their task offsets
+ * @param acceptableLag the lag in records up to which a task's state counts as caught up
  */
 public record StreamsLimits(
         int sessionTimeoutMillis,
@@ -29,13 +29,13 @@ public record StreamsLimits(
         long acceptableLag,
         SharingRules rules) {
 
-    /** When a member is to come back. */
+    /** The heartbeat interval for a group of this size. */
     int heartbeatMillis(int members) {
         long shared = Math.max(soonestHeartbeatMillis, (long) heartbeatPerMemberMillis * members);
         return (int) Math.min(heartbeatMillis, shared);
     }
 
-    /** With what the group has set for itself, and what of the node's settings may change while it runs. */
+    /** Applies the group's own settings and the node's dynamic ones. */
     public StreamsLimits with(GroupConfig group) {
         int intervalMillis = group.integer("streams.assignment.interval.ms");
         if (group.own().isEmpty()) return assigningEvery(intervalMillis);

@@ -15,14 +15,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member: all that survives of it.
+ * The persistent state of a streams group's member.
  *
- * @param epoch of the target it was told last; {@link StreamsHeartbeat#JOINS} before it was told any, {@link
+ * @param epoch of the last target sent to it; {@link StreamsHeartbeat#JOINS} before the first, {@link
  *     StreamsHeartbeat#LEAVES_FOR_NOW} while a static member is away
- * @param assigned what it is to run
- * @param leaving what it was told to give up, and may still run
- * @param activeSince in which epochs it was given the active tasks that it may run
- * @param toldIn the first revision of the group whose answer tells it to run this
+ * @param assigned the tasks that it must run
+ * @param leaving the tasks that it must revoke and may still be running
+ * @param activeSince the epochs in which it got its active tasks
+ * @param toldIn the first group revision whose response contains this assignment
  */
 public record StreamsMember(
         String id,
@@ -38,7 +38,7 @@ public record StreamsMember(
         activeSince = List.copyOf(activeSince);
     }
 
-    /** One that runs nothing yet. */
+    /** A new member without tasks. */
     public static StreamsMember fresh(String id, @Nullable String instanceId, StreamsProfile profile) {
         return new StreamsMember(id, instanceId, profile, StreamsHeartbeat.JOINS, Tasks.NONE, Tasks.NONE, List.of(), 0);
     }
@@ -47,23 +47,23 @@ public record StreamsMember(
         return new StreamsMember(id, instanceId, said, epoch, assigned, leaving, activeSince, toldIn);
     }
 
-    /** Another process in the place of this static member. */
+    /** A new process of this static member, without tasks. */
     StreamsMember replacedBy(String newId) {
         return fresh(newId, instanceId, profile);
     }
 
-    /** It has joined anew, and is to say what it runs once it has heard the answer. */
+    /** The member after a rejoin. It must report its tasks once it has received the response. */
     StreamsMember toldAgain(int newToldIn) {
         return new StreamsMember(id, instanceId, profile, epoch, assigned, leaving, activeSince, newToldIn);
     }
 
-    /** It runs nothing until it is back. */
+    /** A static member that has left temporarily and has no tasks. */
     public StreamsMember awayForNow() {
         return new StreamsMember(
                 id, instanceId, profile, StreamsHeartbeat.LEAVES_FOR_NOW, Tasks.NONE, Tasks.NONE, List.of(), toldIn);
     }
 
-    /** It runs what it was given, and no more. */
+    /** The member after it has revoked its leaving tasks. */
     StreamsMember settled() {
         return told(epoch, assigned, Tasks.NONE, toldIn);
     }
@@ -95,8 +95,8 @@ public record StreamsMember(
     }
 
     /**
-     * Whether a commit of that epoch counts: a member may hear of newer epochs while a commit is on its way, and of a task
-     * that it has had all the while nobody else has committed.
+     * Whether a commit in this epoch is valid. The epoch may advance while a commit is in flight, so an earlier one is
+     * accepted for a task that the member has owned since.
      */
     public boolean commits(int inEpoch, @Nullable TaskId task) {
         if (inEpoch == epoch) return true;
@@ -117,7 +117,7 @@ public record StreamsMember(
         return held;
     }
 
-    /** Tasks whose state it may have open, whatever it does with them. */
+    /** The active, standby and warm-up tasks whose state the member may have open. */
     public Set<TaskId> held() {
         Set<TaskId> held = new HashSet<>(activeHeld());
         for (Tasks tasks : List.of(assigned, leaving)) {

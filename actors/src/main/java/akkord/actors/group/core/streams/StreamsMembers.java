@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Who of a streams group's members is still one: they leave, fall silent, or do not do as they are told. */
+/**
+ * Removes members of a streams group when they leave, their session expires, or they do not apply their assignment in
+ * time.
+ */
 final class StreamsMembers {
 
     private final StreamsGroup group;
@@ -53,7 +56,7 @@ final class StreamsMembers {
             liveness.heard(member.id(), now, limits.get().sessionTimeoutMillis());
     }
 
-    /** It has its own time to do as it was told. */
+    /** Gives the member its rebalance timeout to apply its assignment. */
     void mustObey(StreamsMember member, long now) {
         liveness.mustGiveUpBy(member.id(), now + member.profile().rebalanceTimeoutMillis());
     }
@@ -62,7 +65,7 @@ final class StreamsMembers {
         liveness.hasGivenUp(member.id(), Set.of());
     }
 
-    /** Whoever it is must be who it says. */
+    /** Checks that the member exists and that its instance id belongs to its member id. */
     @Nullable
     Refusal identityProblem(String memberId, @Nullable String instanceId) {
         StreamsMember member = instanceId == null ? group.find(memberId) : group.findInstance(instanceId);
@@ -88,7 +91,7 @@ final class StreamsMembers {
         timeline.endIfSettled(now);
     }
 
-    /** Its place is kept for as long as a session lasts. */
+    /** A static member leaves temporarily, and keeps its target assignment for one session timeout. */
     private void leaveForNow(StreamsMember member, long now) {
         timeline.gone(member, now);
         port.keep(member.awayForNow());
@@ -104,7 +107,7 @@ final class StreamsMembers {
         port.remove(member.id(), now);
     }
 
-    /** Those whose sessions have ended, or who do not do as they were told, are members no more. */
+    /** Removes members whose session has expired or that have not applied their assignment in time. */
     void timePassed(long now) {
         List<String> reasons = new ArrayList<>();
         for (StreamsMember member : group.list()) {

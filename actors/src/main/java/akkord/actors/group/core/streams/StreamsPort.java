@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What the rules of a streams group lead to. A change is made at once, and persisted before anybody is answered or told; the
- * time is when things happened, in milliseconds.
+ * The output of the rules of a streams group. Each change is applied at once, and persisted before any reply or log
+ * line. Times are in milliseconds.
  */
 public interface StreamsPort {
 
-    /** The last epoch of the group, whatever it was before. */
+    /** The last group epoch or generation, even if the group had another type then. */
     int generation();
 
     void keep(StreamsMember member);
@@ -27,38 +27,38 @@ public interface StreamsPort {
 
     void setTopology(Topology topology);
 
-    /** A member has asked that all of them end. */
+    /** A member has requested the shutdown of the whole application. */
     void endAll(String memberId);
 
     <R> void answer(Consumer<R> to, R reply);
 
-    /** The application is to have these. What comes of it is told by {@link StreamsCoordination#topicsRefused}. */
+    /** Creates internal topics. The result is passed to {@link StreamsCoordination#topicsRefused}. */
     void makeTopics(List<InternalTopic> topics);
 
-    /** What people are told of the rebalances of the group. */
+    /** Reports the group's rebalances to the cluster log. */
     Timeline timeline();
 
-    /** The timeline of a group's rebalances, in partitions that its members read. */
+    /** Records a group's rebalances in terms of input partitions. */
     interface Timeline {
 
-        /** One begins, or has one more reason. */
+        /** Starts a rebalance, or adds a reason to the running one. */
         void begin(String reason, long nowMillis);
 
-        /** @param now who is to read what */
+        /** @param now the new owner of each partition */
         void owned(Map<TopicPartition, String> now);
 
-        /** What was known before a restart of the coordinator; nothing is told of it. */
+        /** Restores the owners after a restart of the coordinator, without reporting moves. */
         void recovered(Map<TopicPartition, String> known);
 
-        /** Nobody reads these from then on. */
+        /** Records that these partitions have no reader since {@code sinceMillis}. */
         void paused(Collection<TopicPartition> partitions, long sinceMillis);
 
-        /** Somebody was told to read these. */
+        /** Ends the pause of partitions whose owner has received its assignment. */
         void given(Collection<TopicPartition> partitions, long nowMillis);
 
         void end(int generation, int members, long nowMillis);
 
-        /** What people know the member by. */
+        /** The member's name in the log. */
         String name(StreamsMember member);
     }
 }

@@ -8,12 +8,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member has said of itself.
+ * The client details that a member has sent.
  *
- * @param rebalanceTimeoutMillis how long it may take to do as it is told
- * @param processId several members may be of one process
- * @param endpoint where its process answers questions; null: it does not
- * @param clientTags by which copies of state are spread
+ * @param rebalanceTimeoutMillis how long the member may take to apply an assignment
+ * @param processId shared by the members in one process
+ * @param endpoint where the process serves interactive queries; null if it does not
+ * @param clientTags used to spread standby replicas
  */
 public record StreamsProfile(
         @Nullable String rackId,
@@ -27,14 +27,14 @@ public record StreamsProfile(
 
     private static final int AS_BEFORE = -1;
 
-    /** One that has said nothing yet. */
+    /** The profile before the first heartbeat. */
     public static final StreamsProfile BLANK = new StreamsProfile(null, "", "", 0, 0, "", null, Map.of());
 
     public StreamsProfile {
         clientTags = Map.copyOf(clientTags);
     }
 
-    /** With all that the heartbeat says anew. */
+    /** Applies the fields that are set in the heartbeat. */
     public StreamsProfile with(StreamsHeartbeat beat) {
         Topology topology = beat.topology();
         return new StreamsProfile(
@@ -48,7 +48,7 @@ public record StreamsProfile(
                 Objects.requireNonNullElse(beat.clientTags(), clientTags));
     }
 
-    /** Whether tasks are shared out to it in the same way. */
+    /** Whether both are equal in the fields that call for a new assignment. */
     public boolean worksAs(StreamsProfile other) {
         return processId.equals(other.processId)
                 && Objects.equals(rackId, other.rackId)

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * One step of a member towards its target: it is told what it is to run of what nobody else may be running, and what it is to
- * give up. What it was told to give up counts as run by it until it has said that it does just what it was told; until then it
- * is told nothing else. For Kafka's client finishes what it is about before it looks at something newer, and so may take up for a
- * while what is no longer its own: but never more than it was told last.
+ * Moves a member one step towards its target: it gets the target tasks that no other member may be running, and revokes
+ * the rest. Until it reports exactly its assignment, revoked tasks count as its own and it gets no new assignment.
+ * Kafka's client finishes applying one assignment before it reads the next, so it may briefly take up tasks that it has
+ * lost, but never more than its last assignment.
  */
 public final class StreamsReconciliation {
 
@@ -22,9 +22,9 @@ public final class StreamsReconciliation {
     }
 
     /**
-     * The member as it is to be; the same when there is nothing to do.
+     * The member after one step; unchanged if there is nothing to do.
      *
-     * @param obeys whether it has said that it runs what it was told, and nothing else
+     * @param obeys whether it has reported exactly its assigned tasks
      */
     public StreamsMember next(StreamsMember member, boolean obeys) {
         if (!obeys) return member;

@@ -3,7 +3,7 @@ package akkord.actors.group.core.streams;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 
-/** Kafka's errors of streams groups, each with a sentence. */
+/** Kafka's errors of streams groups, each with a message. */
 final class StreamsRefusals {
 
     private StreamsRefusals() {}
@@ -30,7 +30,7 @@ final class StreamsRefusals {
                 "the group's members run another topology: stop all of them, and start them with the new one");
     }
 
-    /** A client repeats everything that it says when it is told so. */
+    /** This error makes the client send a full heartbeat. */
     static Refusal sayAgain() {
         return new Refusal(
                 ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What members have said of their work. Does not survive: who is to know asks them again. */
+/** The tasks and task offsets that members have reported. Not persisted: a new coordinator requests them again. */
 final class StreamsReports {
 
     private static final class Report {
-        /** Null: it has not said since it was told what to run. */
+        /** Null if the member has not reported since its last assignment. */
         private @Nullable Tasks runs;
 
         private boolean told;
@@ -24,7 +24,7 @@ final class StreamsReports {
 
     private final Map<String, Report> reports = new HashMap<>();
 
-    /** What it says counts only if it has heard what it is to run. */
+    /** Records a heartbeat. Its tasks count only if the member has received its current assignment. */
     void heard(StreamsMember member, StreamsHeartbeat beat) {
         boolean joins = beat.memberEpoch() == StreamsHeartbeat.JOINS;
         boolean knows = joins || beat.heardRevision() >= member.toldIn();
@@ -36,20 +36,20 @@ final class StreamsReports {
         report.endOffsets = Objects.requireNonNullElse(beat.endOffsets(), report.endOffsets);
     }
 
-    /** It was told something else, and has yet to say that it does so. */
+    /** The member was sent a new assignment, which it has yet to confirm. */
     void told(String id) {
         Report report = reports.computeIfAbsent(id, first -> new Report());
         report.runs = null;
         report.told = true;
     }
 
-    /** Whether it has said that it runs what it is to run, and nothing else. */
+    /** Whether the member has reported exactly its assigned tasks. */
     boolean obeys(StreamsMember member) {
         Report report = reports.get(member.id());
         return report != null && member.assigned().equals(report.runs);
     }
 
-    /** Whether this coordinator has neither told it what to run nor heard what it runs. */
+    /** Whether this coordinator has neither sent the member an assignment nor received its report. */
     boolean isUnknown(String id) {
         Report report = reports.get(id);
         return report == null || (report.runs == null && !report.told);
@@ -73,7 +73,7 @@ final class StreamsReports {
         return report == null ? List.of() : report.endOffsets;
     }
 
-    /** How much of which tasks' state it has on its disk. */
+    /** The offset of each task's state on the member's disk. */
     Map<TaskId, Long> state(String id) {
         Map<TaskId, Long> state = new HashMap<>();
         offsets(id).forEach(each -> state.put(each.task(), each.offset()));

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that survives of a streams group.
+ * The persistent state of a streams group.
  *
  * @param revision see {@link StreamsGroup#revision}
  * @param endedBy see {@link StreamsGroup#endedBy}

@@ -8,14 +8,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is to run what.
+ * A target assignment of tasks.
  *
- * @param epoch of the group; grows with every target
- * @param metadataVersion of the cluster's image it was made from
- * @param topics those the application reads or has for itself, as far as they are there, by name
- * @param problem why the application cannot work with them; null: it can
- * @param tasks how many each subtopology has
- * @param members what each is to run, by its id; one that is not named waits for the next target
+ * @param epoch the group epoch, which increases with every target
+ * @param metadataVersion of the metadata image that it was computed from
+ * @param topics the existing source and internal topics, sorted by name
+ * @param problem why the application cannot run with these topics; null if it can
+ * @param tasks the task count by subtopology
+ * @param members the tasks of each member, by member id; a missing member waits for the next target
  */
 public record StreamsTarget(
         int epoch,
@@ -26,7 +26,7 @@ public record StreamsTarget(
         SharingRules rules,
         Map<String, Tasks> members) {
 
-    /** What a group without members, which never had any, is to run. */
+    /** The target of a group that has never had members. */
     public static final StreamsTarget NONE =
             new StreamsTarget(0, 0, List.of(), null, Map.of(), SharingRules.PLAIN, Map.of());
 

@@ -24,13 +24,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides who is to run what, whenever members, the application's topics or the settings have changed. Each time is an epoch. */
+/**
+ * Computes the target assignment of tasks whenever members, topics or settings change. Each target starts a new group
+ * epoch.
+ */
 final class StreamsTargets {
 
     private static final int TOPICS_TOLD_MAX = 5;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Topics that could not be made are tried again after that time. */
+    /** The retry interval for creating internal topics. */
     private static final long MAKE_AGAIN_MILLIS = 5_000;
 
     private final StreamsGroup group;
@@ -40,19 +43,22 @@ final class StreamsTargets {
     private final StreamsReports reports;
     private final Supplier<MetadataImage> metadata;
 
-    /** The image that was looked at last; images do not change. */
+    /** The last image checked. Images are immutable, so it is compared by identity. */
     private @Nullable MetadataImage seen;
 
-    /** When those who have just joined get tasks; NEVER: nobody waits. */
+    /** When the delayed assignment for new members is due; NEVER if none is pending. */
     private long newcomersDueMillis = NEVER;
 
     private List<InternalTopic> asked = List.of();
     private long makeAgainMillis;
 
-    /** Why topics of the application's own could not be made, by name. */
+    /** Why internal topics could not be created, by name. */
     private Map<String, String> refused = Map.of();
 
-    /** Topics are made with the rights of the member heard last; none before the first, after a restart of the coordinator. */
+    /**
+     * The rights of the last heartbeat's sender, with which topics are created. Null until this coordinator's first
+     * heartbeat.
+     */
     private @Nullable Function<Acls, Rights> maker;
 
     private List<String> forbidden = List.of();
@@ -73,8 +79,8 @@ final class StreamsTargets {
     }
 
     /**
-     * A member has come. Others are likely to come with it, for each thread of an instance is a member: they wait for one another,
-     * while those before them go on. To move a task that has a state twice costs more than the wait.
+     * A member has joined. Each thread of an instance is a member, so more are likely to follow: the assignment is
+     * delayed while the existing members keep working. Moving a stateful task twice would cost more than the delay.
      */
     void joined(String reason, long nowMillis) {
         boolean first = group.size() == 1;
@@ -85,11 +91,11 @@ final class StreamsTargets {
         }
         timeline.begin(reason, nowMillis);
         if (newcomersDueMillis == NEVER) newcomersDueMillis = nowMillis + wait;
-        // an epoch that members can be in
+        // an empty target gives the waiting members an epoch
         if (first) setTarget(Map.of(), nowMillis);
     }
 
-    /** After a restart of the coordinator: whether somebody waits who has no place in the target. */
+    /** After a restart of the coordinator, schedules an assignment if a member is missing from the target. */
     void recovered(long nowMillis) {
         if (waits()) newcomersDueMillis = nowMillis;
     }
@@ -102,7 +108,7 @@ final class StreamsTargets {
         return group.all().stream().anyMatch(member -> !group.target().members().containsKey(member.id()));
     }
 
-    /** Newcomers have waited long enough. */
+    /** Computes the delayed assignment if it is due. */
     void timePassed(long nowMillis) {
         if (newcomersDueMillis > nowMillis) return;
         newcomersDueMillis = NEVER;
@@ -116,25 +122,31 @@ final class StreamsTargets {
         return newcomersDueMillis;
     }
 
-    /** How long the member is to wait for its tasks, since more may come; zero: it is not. */
+    /** The remaining delay of a new member's assignment; zero if there is none. */
     long delayMillis(StreamsMember member, long nowMillis) {
         boolean waits = newcomersDueMillis != NEVER && !group.target().members().containsKey(member.id());
         return waits ? Math.max(1, newcomersDueMillis - nowMillis) : 0;
     }
 
-    /** What somebody was to run of the former topology may mean something else now, or nothing that its process knows. */
+    /**
+     * Clears the target assignment, because the old task ids may mean something else, or nothing, in the new topology.
+     */
     void topologyChanged() {
         StreamsTarget former = group.target();
         if (!former.members().isEmpty()) port.setTarget(former.withMembers(Map.of()));
     }
 
-    /** Members are not who they were. @param reasons none: they are known */
+    /**
+     * Computes a new target after a change of members.
+     *
+     * @param reasons empty if they have been logged already
+     */
     void renew(List<String> reasons, long nowMillis) {
         reasons.forEach(reason -> timeline.begin(reason, nowMillis));
         setTarget(null, nowMillis);
     }
 
-    /** Looks whether topics and settings are what they were, and whether missing topics are to be asked for again. */
+    /** Computes a new target if topics or settings have changed, or retries the creation of missing internal topics. */
     void review(long nowMillis) {
         MetadataImage image = metadata.get();
         StreamsTarget former = group.target();
@@ -154,11 +166,11 @@ final class StreamsTargets {
         return problem != null && problem.kind() == StreamsStatus.Kind.MISSING_INTERNAL_TOPICS;
     }
 
-    /** Of all that the application needs, what is there. */
+    /** The topology's topics that exist. */
     private SortedMap<String, SubscribedTopic> topics(MetadataImage image) {
         StreamsTarget former = group.target();
         SortedMap<String, SubscribedTopic> topics = new TreeMap<>();
-        // a coordinator that has just moved here may know less of the cluster than its predecessor
+        // a coordinator that has just moved may have older metadata than its predecessor
         if (image.version() < former.metadataVersion())
             former.topics().forEach(topic -> topics.put(topic.name(), topic));
         for (String name : names())
@@ -189,14 +201,14 @@ final class StreamsTargets {
         return PartitionPlan.of(topology, partitions);
     }
 
-    /** @param shares what each is to run; null: to be decided */
+    /** @param shares the tasks of each member; null to run the assignor */
     private void setTarget(@Nullable Map<String, Tasks> shares, long nowMillis) {
         MetadataImage image = metadata.get();
         StreamsTarget former = group.target();
         SortedMap<String, SubscribedTopic> topics = topics(image);
         PartitionPlan plan = plan(topics);
         if (shares == null) newcomersDueMillis = NEVER;
-        // without its topics nobody can be given more; what is run goes on, and its members are told what is wrong
+        // while topics are missing or do not fit, members keep their tasks, get no new ones and receive a status
         Map<String, Tasks> members =
                 shares != null ? shares : plan.problem() == null ? shares(plan) : stillThere(former.members());
         port.setTarget(new StreamsTarget(
@@ -221,7 +233,7 @@ final class StreamsTargets {
         refused = Map.copyOf(why);
     }
 
-    /** Why the application cannot work; null: it can. */
+    /** Why the application cannot run; null if it can. */
     @Nullable
     StreamsStatus problem() {
         StreamsStatus problem = group.target().problem();

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The rebalances of a streams group for people, who know partitions of topics rather than tasks. */
+/** Reports the rebalances of a streams group in terms of partitions, which operators know better than tasks. */
 final class StreamsTimeline {
 
     private final StreamsGroup group;
@@ -26,7 +26,6 @@ final class StreamsTimeline {
         port.timeline().begin(reason, nowMillis);
     }
 
-    /** There is a new target. */
     void targetChanged() {
         port.timeline().owned(owners());
     }
@@ -45,12 +44,12 @@ final class StreamsTimeline {
         return owners;
     }
 
-    /** It runs nothing any more. */
+    /** Pauses the partitions of a member that has left. */
     void gone(StreamsMember member, long sinceMillis) {
         port.timeline().paused(group.topics().readBy(member.activeHeld()), sinceMillis);
     }
 
-    /** A member has given something up, or was given something. */
+    /** Records the active tasks that a member has revoked or gained. */
     void moved(StreamsMember before, StreamsMember after, long nowMillis) {
         Set<TaskId> lost = before.activeHeld();
         lost.removeAll(after.activeHeld());

@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Shares tasks out: each has one member that processes it, and members have equally many but for one, counted for tasks with
- * a state and for all. As far as that allows members keep what they have, and a task goes where its state is. Copies of state are on
- * processes of their own, spread by tags. The same work is always shared out in the same way.
+ * The deterministic, sticky task assignor. Each task has one active member, and the members' task counts differ by at
+ * most one, both for stateful tasks and in total. Within that limit, members keep their tasks and a task goes where its
+ * state is. Standby replicas go to other processes, spread by client tags.
  */
 public final class TaskAssignor {
 
-    /** What those who describe a group are told; Kafka's brokers call theirs the same. */
+    /** The name in descriptions of a group, the same as on Kafka's brokers. */
     public static final String NAME = "sticky";
 
     private static final class Load {
@@ -53,7 +53,7 @@ public final class TaskAssignor {
             this.tags = tags;
         }
 
-        /** How good its copy of a task's state is likely to be; the largest has processed it. */
+        /** Ranks this process's state of a task; highest where the task was active, -1 without state. */
         long state(TaskId task) {
             return state.getOrDefault(task, -1L);
         }
@@ -77,12 +77,12 @@ public final class TaskAssignor {
             worker.state().forEach((task, amount) -> process.state.merge(task, amount, Math::max));
             loads.add(new Load(id, worker, process));
         });
-        // what the group itself has given them counts for more than what lies on a disk from earlier days
+        // current standby and active tasks rank above old state that was found on disk
         for (Load load : loads) load.worker.copies().forEach(task -> load.process.state.put(task, Long.MAX_VALUE - 1));
         for (Load load : loads) load.worker.active().forEach(task -> load.process.state.put(task, Long.MAX_VALUE));
     }
 
-    /** @return by member id, of every member */
+    /** @return the tasks of every member, by member id */
     public static Map<String, Tasks> assign(Workload work) {
         TaskAssignor assignor = new TaskAssignor(work);
         if (!assignor.loads.isEmpty()) assignor.share();
@@ -97,21 +97,21 @@ public final class TaskAssignor {
         for (int copy = 0; copy < work.rules().standbys(); copy++) copy(work.tasks(true));
     }
 
-    /** Afterwards members have equally many active tasks but for one, with those that they have already. */
+    /** Assigns active tasks so that the members' totals, including earlier calls, differ by at most one. */
     private void share(List<TaskId> tasks) {
         int all = tasks.size() + workers.size();
         int least = all / loads.size();
         int[] more = {all % loads.size()};
         for (Load load : loads) if (load.active.size() > least) more[0]--;
         Set<TaskId> open = new HashSet<>(tasks);
-        // who has most keeps the one more that some get, so that little moves
+        // the members with the most tasks keep the extra ones, which minimizes moves
         loads.stream()
                 .sorted(Comparator.<Load>comparingInt(
                                 load -> -load.worker.active().size())
                         .thenComparing(load -> load.id))
                 .forEach(load -> tasks.stream()
                         .filter(task -> load.worker.active().contains(task) && open.contains(task))
-                        // what it must give up is rather what others have the state of
+                        // a member preferably gives up tasks whose state another process has
                         .sorted(Comparator.comparingLong(task -> stateElsewhere(task, load.process)))
                         .forEach(task -> {
                             if (!hasRoom(load, least, more[0])) return;
@@ -126,7 +126,7 @@ public final class TaskAssignor {
                         .filter(load -> hasRoom(load, least, more[0]))
                         .min(Comparator.comparingLong(state).reversed().thenComparing(LEAST_FIRST))
                         .orElseThrow();
-                // those whose state is nowhere take the room that others leave
+                // tasks without state in any process are placed in the second pass
                 if (withState && state.applyAsLong(best) < 0) continue;
                 if (best.active.size() == least) more[0]--;
                 work(task, best, open);
@@ -152,7 +152,7 @@ public final class TaskAssignor {
         workers.put(task, load);
     }
 
-    /** One more copy of each, as far as there are processes without one. */
+    /** Adds one standby replica of each task, if there is a process that lacks the task. */
     private void copy(List<TaskId> tasks) {
         int fair = (loads.stream().mapToInt(Load::size).sum() + tasks.size() + loads.size() - 1) / loads.size();
         for (TaskId task : tasks) {
@@ -170,7 +170,10 @@ public final class TaskAssignor {
         }
     }
 
-    /** How much the process has in common with those that have the task already. */
+    /**
+     * Counts the tag values that the process shares with those that already have the task. A missing tag counts as
+     * shared.
+     */
     private int sharedTags(Instance process, TaskId task) {
         if (work.rules().spreadBy().isEmpty()) return 0;
         int shared = 0;

@@ -21,7 +21,7 @@ public final class TaskTopics {
     private final Map<String, String> readers = new HashMap<>();
     private final Map<String, Integer> partitions = new HashMap<>();
 
-    /** @param known topics that are there */
+    /** @param known the existing topics */
     TaskTopics(@Nullable Topology topology, List<SubscribedTopic> known) {
         known.forEach(topic -> partitions.put(topic.name(), topic.partitions()));
         if (topology != null) topology.subtopologies().forEach(this::add);
@@ -41,14 +41,14 @@ public final class TaskTopics {
         return read;
     }
 
-    /** Null: none reads it. */
+    /** The task that reads the partition; null if there is none. */
     @Nullable
     TaskId readerOf(TopicPartition partition) {
         String subtopology = readers.get(partition.topic());
         return subtopology == null ? null : new TaskId(subtopology, partition.partition());
     }
 
-    /** Of each topic that is there. */
+    /** The partition count of each existing topic. */
     Map<String, Integer> partitions() {
         return Collections.unmodifiableMap(partitions);
     }

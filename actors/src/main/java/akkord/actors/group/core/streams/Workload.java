@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the assignor is to share out.
+ * The input of the task assignor.
  *
- * @param tasks how many each subtopology has
- * @param stateful subtopologies whose tasks have a state, which takes time to move
- * @param workers members by id
+ * @param tasks the task count by subtopology
+ * @param stateful the subtopologies whose tasks have state, which is slow to move
+ * @param workers the members by id
  */
 public record Workload(
         SortedMap<String, Integer> tasks, Set<String> stateful, SortedMap<String, Worker> workers, SharingRules rules) {
@@ -21,10 +21,10 @@ public record Workload(
     /**
      * A member.
      *
-     * @param process members of one process share the state on its disk
-     * @param active what it was to process so far
-     * @param copies of which tasks it was to keep the state
-     * @param state of which tasks it has found some on its disk, and how much
+     * @param process the process id; its members share the state on its disk
+     * @param active its previous active tasks
+     * @param copies its previous standby tasks
+     * @param state the offset of each task's state on its disk
      */
     public record Worker(
             String process,
@@ -38,7 +38,7 @@ public record Workload(
         return new Workload(new TreeMap<>(tasks), stateful, new TreeMap<>(workers), rules);
     }
 
-    /** In order. @param withState those that have a state, or the others */
+    /** The stateful or the stateless tasks, sorted. */
     List<TaskId> tasks(boolean withState) {
         List<TaskId> all = new ArrayList<>();
         tasks.forEach((subtopology, count) -> {

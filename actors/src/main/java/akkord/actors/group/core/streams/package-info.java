@@ -1,7 +1,7 @@
 /**
- * What a group of Kafka Streams (KIP-1071) is made of: the application's topology and the partitions its topics must have, the
- * members with the tasks they run, and the assignor that shares tasks out. Plain values and functions; who asks, what is
- * persisted and what is answered is decided in {@link akkord.actors.group.core}.
+ * The model of a streams group (KIP-1071): the topology and the partition counts that it needs, the members and their
+ * tasks, and the task assignor. Plain values and functions; {@link akkord.actors.group.core} handles the requests,
+ * events and replies.
  */
 @NullMarked
 package akkord.actors.group.core.streams;
