@@ -187,7 +187,7 @@ public final class Gatherer<C> extends BehaviorInterceptor<Object, Gatherer.Deli
         actor.asJava()
                 .getLog()
                 .warn(
-                        "{} has not stopped within {} ms and is stopped: what it was writing may be on record or not",
+                        "{} has not stopped within {} ms and is stopped: its last write may or may not be persisted",
                         actor.asJava().getSelf().path().name(),
                         bounds.stopWithin().toMillis());
         return Behaviors.stopped();

@@ -148,7 +148,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     private void onIdleCheck() {
         List<GroupEffect> due = core.sweep(now());
         announce(true);
-        boolean mayBeForgotten = core.listing().equals(announced) || neverThere();
+        boolean mayBeForgotten = core.listing().equals(announced) || neverExisted();
         long left = awakeForMillis();
         if (due.isEmpty() && mayBeForgotten && left <= 0) passivate.run();
         checkIdleIn(left);
@@ -247,7 +247,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         boolean confirmed = listing.equals(announced) && (!again || core.isIdle());
         boolean awaitsAnswer =
                 !again && listing.equals(unconfirmed) && now() - unconfirmedSinceMillis < ANNOUNCE_AGAIN_MILLIS;
-        if (neverThere() || confirmed || awaitsAnswer) return;
+        if (neverExisted() || confirmed || awaitsAnswer) return;
         known = true;
         unconfirmed = listing;
         unconfirmedSinceMillis = now();
@@ -268,7 +268,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     }
 
     /** Whether the group has never existed, and the actor was only started by a request for its name. */
-    private boolean neverThere() {
+    private boolean neverExisted() {
         return isGone() && !known;
     }
 

@@ -17,10 +17,10 @@ final class LetterLog {
     private static final long LOST_AGAIN_MILLIS = 60_000;
 
     private final ShareKey key;
-    private @Nullable String said;
-    private long saidAtMillis;
+    private @Nullable String lastLogged;
+    private long loggedAtMillis;
     private long lost;
-    private long lostSaidAtMillis = Long.MIN_VALUE;
+    private long lostLoggedAtMillis = Long.MIN_VALUE;
 
     LetterLog(ShareKey key) {
         this.key = key;
@@ -30,14 +30,14 @@ final class LetterLog {
     void copied(Copied copied, long due, long nowMillis) {
         Refusal why = copied.why();
         if (why == null) {
-            if (said != null) LOG.info("the dead letters of {} are written again; {} still wait", key, due);
-            said = null;
+            if (lastLogged != null) LOG.info("the dead letters of {} are written again; {} still wait", key, due);
+            lastLogged = null;
             return;
         }
-        boolean isKnown = why.message().equals(said) && nowMillis - saidAtMillis < AGAIN_MILLIS;
+        boolean isKnown = why.message().equals(lastLogged) && nowMillis - loggedAtMillis < AGAIN_MILLIS;
         if (isKnown) return;
-        said = why.message();
-        saidAtMillis = nowMillis;
+        lastLogged = why.message();
+        loggedAtMillis = nowMillis;
         LOG.warn("{} dead letters of {} wait, and are tried again: {}", due, key, why.message());
     }
 
@@ -55,11 +55,11 @@ final class LetterLog {
 
     private void tooMany(long count, DeadLetter first, long nowMillis) {
         lost += count;
-        if (lostSaidAtMillis != Long.MIN_VALUE && nowMillis - lostSaidAtMillis < LOST_AGAIN_MILLIS) return;
-        lostSaidAtMillis = nowMillis;
+        if (lostLoggedAtMillis != Long.MIN_VALUE && nowMillis - lostLoggedAtMillis < LOST_AGAIN_MILLIS) return;
+        lostLoggedAtMillis = nowMillis;
         LOG.warn(
-                "{} records of {} were given up without a dead letter, the last from offset {} on: as many wait as may"
-                        + " (akkord.share.dead-letters.waiting-max). See why they wait, further up",
+                "{} records of {} were given up without a dead letter, the last from offset {} on: the queue is full"
+                        + " (akkord.share.dead-letters.waiting-max). Earlier warnings say why it is stuck",
                 lost,
                 key,
                 first.first());

@@ -126,7 +126,7 @@ public final class TransactionDirectory implements Decider<EntriesChanged, Entri
             else stopping |= command == TransactionDirectoryCommand.Stop.STOP;
         }
         List<DirectoryEntry> changed = announced.values().stream()
-                .filter(entry -> isNews(entry, state.byId().get(entry.transactionalId())))
+                .filter(entry -> isChanged(entry, state.byId().get(entry.transactionalId())))
                 .toList();
         List<EntriesChanged> events = changed.isEmpty() ? List.of() : List.of(new EntriesChanged(changed));
         Runnable all = () -> afterwards.forEach(Runnable::run);
@@ -139,7 +139,7 @@ public final class TransactionDirectory implements Decider<EntriesChanged, Entri
         list.replyTo().tell(new TransactionDirectoryCommand.Entries(part.entries(), part.more()));
     }
 
-    private static boolean isNews(DirectoryEntry entry, @Nullable DirectoryEntry known) {
+    private static boolean isChanged(DirectoryEntry entry, @Nullable DirectoryEntry known) {
         return entry.phase() == TransactionPhase.DEAD ? known != null : !entry.equals(known);
     }
 

@@ -137,7 +137,7 @@ class ConsumerCoordinatorTest {
         assertThat(mapper.treeToValue(without(mapper, member, "classic"), ConsumerMember.class))
                 .isEqualTo(member);
         ConsumerMember both =
-                member.speaking(new ClassicPart(5, List.of(new MemberProtocol("range", new byte[] {1, 2}))));
+                member.withClassic(new ClassicPart(5, List.of(new MemberProtocol("range", new byte[] {1, 2}))));
         assertThat(mapper.readValue(mapper.writeValueAsBytes(both), ConsumerMember.class))
                 .isEqualTo(both);
         DirectoryEvent.Listed listed = new DirectoryEvent.Listed("g", "consumer", 5, GroupType.CONSUMER);

@@ -160,8 +160,8 @@ final class ClassicMembers {
             out.emit(new ConsumerMemberReplaced(before.id(), by));
             before = by;
         }
-        out.emit(new ConsumerMemberKept(before.with(profile).speaking(part)));
-        return known == null || !profile.wantsAs(before.profile());
+        out.emit(new ConsumerMemberKept(before.with(profile).withClassic(part)));
+        return known == null || !profile.hasSameSubscription(before.profile());
     }
 
     private void hear(String id, GroupRequest.Join join, long now) {

@@ -44,7 +44,7 @@ final class ClosedConnections {
             if (consumers != null) closed(id, consumers.liveness, now);
             if (sharers != null && state.shares().find(id) != null)
                 sharers.liveness.connectionClosed(id, now, grace(sharers.liveness.heartbeatMillis(id)));
-            if (streams != null && streams.mayBeHastened(id))
+            if (streams != null && streams.mayShortenSession(id))
                 streams.liveness()
                         .connectionClosed(id, now, grace(streams.liveness().heartbeatMillis(id)));
         }
@@ -52,12 +52,12 @@ final class ClosedConnections {
 
     private void closed(String id, long now) {
         Member member = state.roster().find(id);
-        if (member != null && mayBeHastened(member)) member.connectionClosed(now, grace(member.heartbeatMillis()));
+        if (member != null && mayShortenSession(member)) member.connectionClosed(now, grace(member.heartbeatMillis()));
     }
 
     private void closed(String id, Liveness liveness, long now) {
         ConsumerMember consumer = state.consumers().find(id);
-        if (consumer != null && mayBeHastened(consumer, liveness))
+        if (consumer != null && mayShortenSession(consumer, liveness))
             liveness.connectionClosed(id, now, grace(liveness.heartbeatMillis(id)));
     }
 
@@ -71,7 +71,7 @@ final class ClosedConnections {
      * The session is not shortened for a static member, which may restart without a rebalance, nor during a join or
      * sync, when clients may send no heartbeats.
      */
-    private boolean mayBeHastened(Member member) {
+    private boolean mayShortenSession(Member member) {
         return !member.isStatic()
                 && state.phase() == GroupPhase.STABLE
                 && !member.isJoining()
@@ -80,7 +80,7 @@ final class ClosedConnections {
     }
 
     /** A consumer-protocol member keeps sending heartbeats while it revokes partitions; a classic member may not. */
-    private static boolean mayBeHastened(ConsumerMember member, Liveness liveness) {
+    private static boolean mayShortenSession(ConsumerMember member, Liveness liveness) {
         return member.instanceId() == null && (member.classic() == null || !liveness.mustGiveUp(member.id()));
     }
 }

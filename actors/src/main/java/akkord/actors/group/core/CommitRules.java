@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitRules {
 
-    private static final long NOT_SAID = -1;
+    private static final long NO_EXPIRY = -1;
 
     private final GroupState state;
     private final GroupLimits limits;
@@ -164,7 +164,7 @@ final class CommitRules {
                 offset.leaderEpoch(),
                 offset.metadata(),
                 now,
-                offset.retentionMillis() < 0 ? NOT_SAID : now + offset.retentionMillis(),
+                offset.retentionMillis() < 0 ? NO_EXPIRY : now + offset.retentionMillis(),
                 topicSeenVersion(offset, image),
                 number);
     }

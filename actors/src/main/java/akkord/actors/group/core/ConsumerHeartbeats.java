@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsumerHeartbeats {
 
-    private static final int UNSAID = -1;
+    private static final int UNSET = -1;
 
     private final GroupState state;
     private final Supplier<ConsumerLimits> limits;
@@ -66,7 +66,7 @@ final class ConsumerHeartbeats {
         if (why != null) out.answer(to, ConsumerHeartbeatSeen.refused(why));
         else if (beat.memberEpoch() < ConsumerHeartbeat.JOINS) members.leave(beat, to, now);
         else if (beat.memberEpoch() == ConsumerHeartbeat.JOINS) join(beat, to, now);
-        else goOn(beat, to, now);
+        else serveExisting(beat, to, now);
     }
 
     private @Nullable Refusal problem(ConsumerHeartbeat beat) {
@@ -109,7 +109,7 @@ final class ConsumerHeartbeats {
             out.answer(to, ConsumerHeartbeatSeen.refused(GroupRefusals.mayBeLate()));
         } else if (known.id().equals(beat.memberId())) {
             hear(beat, now);
-            update(known, known.with(known.profile().with(beat)).speaking(null), now);
+            update(known, known.with(known.profile().with(beat)).withClassic(null), now);
             serve(beat, true, to, now);
         } else if (known.away() || known.classic() != null) replace(known, beat, to, now);
         else out.answer(to, ConsumerHeartbeatSeen.refused(MemberRefusals.unreleased(beat.instanceId())));
@@ -135,7 +135,7 @@ final class ConsumerHeartbeats {
         serve(beat, true, to, now);
     }
 
-    private void goOn(ConsumerHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
+    private void serveExisting(ConsumerHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
         Refusal why = members.identityProblem(beat.memberId(), beat.instanceId());
         ConsumerMember member = state.consumers().find(beat.memberId());
         if (why == null && member != null && member.classic() != null) why = GroupRefusals.classic(member.id());
@@ -150,9 +150,9 @@ final class ConsumerHeartbeats {
             return;
         }
         hear(beat, now);
-        liveness.goesOn(member.id());
+        liveness.continuesInEpoch(member.id());
         update(member, member.with(member.profile().with(beat)), now);
-        serve(beat, saysAll(beat) || beat.memberEpoch() != member.epoch(), to, now);
+        serve(beat, isFullRequest(beat) || beat.memberEpoch() != member.epoch(), to, now);
     }
 
     /**
@@ -172,8 +172,8 @@ final class ConsumerHeartbeats {
     /**
      * Whether the request is a full one, which a client sends when it does not know what the coordinator has received.
      */
-    private static boolean saysAll(ConsumerHeartbeat beat) {
-        return beat.rebalanceTimeoutMillis() != UNSAID
+    private static boolean isFullRequest(ConsumerHeartbeat beat) {
+        return beat.rebalanceTimeoutMillis() != UNSET
                 && (beat.topics() != null || beat.regex() != null)
                 && beat.owned() != null;
     }
@@ -183,7 +183,7 @@ final class ConsumerHeartbeats {
         if (beat.memberEpoch() == ConsumerHeartbeat.JOINS) return Reconciliation.Report.allThereIs(Set.of());
         // Kafka's client reports its owned partitions once, after it has applied an assignment, and omits them until
         // then
-        boolean heard = !saysAll(beat);
+        boolean heard = !isFullRequest(beat);
         boolean speaks = beat.owned() != null;
         return new Reconciliation.Report(
                 liveness.reads(id),
@@ -200,10 +200,10 @@ final class ConsumerHeartbeats {
         if (beat.owned() != null) liveness.reads(beat.memberId(), TopicIdPartitions.each(beat.owned()));
     }
 
-    private void update(ConsumerMember known, ConsumerMember said, long now) {
-        if (!said.equals(known)) out.emit(new ConsumerMemberKept(said));
-        if (said.profile().wantsAs(known.profile())) targets.review(now);
-        else targets.renew(List.of("member " + ConsumerTimeline.name(said) + " subscribes to other topics"), now);
+    private void update(ConsumerMember known, ConsumerMember updated, long now) {
+        if (!updated.equals(known)) out.emit(new ConsumerMemberKept(updated));
+        if (updated.profile().hasSameSubscription(known.profile())) targets.review(now);
+        else targets.renew(List.of("member " + ConsumerTimeline.name(updated) + " subscribes to other topics"), now);
     }
 
     /**

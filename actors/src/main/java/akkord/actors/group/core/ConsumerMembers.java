@@ -117,7 +117,7 @@ final class ConsumerMembers {
         if (last.memberEpoch() == ConsumerHeartbeat.LEAVES_FOR_NOW) leaveForNow(member, now);
         else {
             drop(member, now, now);
-            goOn(List.of("member " + ConsumerTimeline.name(member) + " left"), now);
+            reassign(List.of("member " + ConsumerTimeline.name(member) + " left"), now);
         }
         out.answer(to, new ConsumerHeartbeatSeen(null, last.memberId(), last.memberEpoch(), 0, null));
     }
@@ -136,7 +136,7 @@ final class ConsumerMembers {
      *
      * @param reasons for the cluster log
      */
-    private void goOn(List<String> reasons, long now) {
+    private void reassign(List<String> reasons, long now) {
         if (reasons.isEmpty() || migration.downgradeIfDue(reasons, now)) return;
         targets.renew(reasons, now);
         timeline.endIfSettled(now);
@@ -156,7 +156,7 @@ final class ConsumerMembers {
             results.add(
                     new GroupReply.LeaverResult(leaver.memberId(), leaver.instanceId(), leave(leaver, reasons, now)));
         out.answer(to, new GroupReply.Left(null, results));
-        goOn(reasons, now);
+        reassign(reasons, now);
     }
 
     private @Nullable Refusal leave(GroupRequest.Leaver leaver, List<String> reasons, long now) {
@@ -187,7 +187,7 @@ final class ConsumerMembers {
                                     : " did not join again in time"));
             drop(member, heard, now);
         }
-        goOn(reasons, now);
+        reassign(reasons, now);
         targets.timePassed(now);
     }
 

@@ -38,7 +38,7 @@ final class ConsumerTargets {
     private final WantedTopics topics = new WantedTopics();
 
     /** When this coordinator last computed a target assignment. */
-    private long aimedAtMillis = NEVER;
+    private long assignedAtMillis = NEVER;
 
     /** When the delayed assignment for new members is due; NEVER if none is pending. */
     private long newcomersDueMillis = NEVER;
@@ -63,8 +63,8 @@ final class ConsumerTargets {
      */
     void joined(String reason, long nowMillis) {
         int members = state.consumers().size();
-        boolean atOnce = state.consumers().target().assignor().isEmpty() || aimedAtMillis == NEVER || isMixed();
-        long due = atOnce ? nowMillis : aimedAtMillis + limits.get().assignmentMillis(members);
+        boolean atOnce = state.consumers().target().assignor().isEmpty() || assignedAtMillis == NEVER || isMixed();
+        long due = atOnce ? nowMillis : assignedAtMillis + limits.get().assignmentMillis(members);
         if (due <= nowMillis) {
             renew(List.of(reason), nowMillis);
             return;
@@ -120,7 +120,7 @@ final class ConsumerTargets {
         }
         MetadataImage image = metadata.get();
         ConsumerTarget former = state.consumers().target();
-        if (!topics.isNews(image, former)) return;
+        if (!topics.isNewImage(image, former)) return;
         SortedMap<String, SubscribedTopic> wanted = wanted(image);
         List<String> changes = WantedTopics.changes(former, wanted);
         if (changes.isEmpty() && hasLostRights(image, wanted)) changes = List.of("a member may no longer see a topic");
@@ -152,7 +152,7 @@ final class ConsumerTargets {
     }
 
     private void setTarget(MetadataImage image, SortedMap<String, SubscribedTopic> wanted, long nowMillis) {
-        aimedAtMillis = nowMillis;
+        assignedAtMillis = nowMillis;
         newcomersDueMillis = NEVER;
         ConsumerTarget former = state.consumers().target();
         Assignor assignor = favourite();

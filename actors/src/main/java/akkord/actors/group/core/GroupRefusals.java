@@ -139,7 +139,7 @@ final class GroupRefusals {
     static Refusal mayBeLate() {
         return new Refusal(
                 ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                "the member has joined, and reads partitions: if it wants to join anew, it is to ask again");
+                "the member has already joined and owns partitions: repeat the request to rejoin");
     }
 
     static Refusal noSuchGroup() {

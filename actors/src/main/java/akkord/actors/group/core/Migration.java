@@ -95,9 +95,9 @@ final class Migration {
     /** Converts all members to the consumer protocol's group, with the last generation as their epoch. */
     void upgrade(long now) {
         MetadataImage image = metadata.get();
-        ConsumerTarget target = asItIs(image);
+        ConsumerTarget target = currentAssignment(image);
         List<ConsumerMember> members = converted(image, target);
-        refuseThoseThatWait();
+        refusePendingRequests();
         rebalance.handOver();
         for (ConsumerMember member : members) {
             out.emit(new ConsumerMemberKept(member));
@@ -108,12 +108,12 @@ final class Migration {
         timeline.targetChanged();
     }
 
-    private void refuseThoseThatWait() {
+    private void refusePendingRequests() {
         for (Member member : state.roster().all()) member.refuse(GroupRefusals.rebalancing(), out);
     }
 
     /** A target equal to the current assignment. */
-    private ConsumerTarget asItIs(MetadataImage image) {
+    private ConsumerTarget currentAssignment(MetadataImage image) {
         Map<String, List<TopicIdPartitions>> has = new HashMap<>();
         Map<TopicId, SubscribedTopic> topics = new HashMap<>();
         Set<TopicIdPartition> taken = new HashSet<>();
@@ -137,10 +137,10 @@ final class Migration {
      * owned.
      */
     private SortedSet<TopicIdPartition> assigned(Member member, MetadataImage image) {
-        return hasJustSaid(member) ? owned(member, image) : given(member, image);
+        return hasRejoined(member) ? owned(member, image) : given(member, image);
     }
 
-    private boolean hasJustSaid(Member member) {
+    private boolean hasRejoined(Member member) {
         return state.phase() == GroupPhase.COMPLETING_REBALANCE
                 || (state.phase() == GroupPhase.PREPARING_REBALANCE && member.isJoining());
     }
@@ -159,7 +159,7 @@ final class Migration {
         List<ConsumerMember> members = new ArrayList<>();
         for (Member member : state.roster().all()) {
             // a cooperative member reads a revoked partition until it has received its new assignment
-            SortedSet<TopicIdPartition> gives = hasJustSaid(member) ? new TreeSet<>() : owned(member, image);
+            SortedSet<TopicIdPartition> gives = hasRejoined(member) ? new TreeSet<>() : owned(member, image);
             gives.removeIf(each -> !taken.add(each));
             members.add(ConsumerMember.ofClassic(
                     member.id(),

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Commits, fetches, deletes and expires a group's offsets. */
 final class Offsets {
 
-    private static final long NOT_SAID = -1;
+    private static final long NO_EXPIRY = -1;
 
     private final GroupState state;
     private final GroupLimits limits;
@@ -212,7 +212,7 @@ final class Offsets {
                 && isOfConsumers()
                 && !subscribed.test(offset.partition().topic());
         if ((!isEmpty && !isUnread) || state.pending().has(offset.partition())) return Long.MAX_VALUE;
-        if (offset.expiresMillis() != NOT_SAID) return offset.expiresMillis();
+        if (offset.expiresMillis() != NO_EXPIRY) return offset.expiresMillis();
         long since = isEmpty ? Math.max(state.emptySinceMillis(), offset.committedMillis()) : offset.committedMillis();
         return since + limits.offsetsRetentionMillis();
     }

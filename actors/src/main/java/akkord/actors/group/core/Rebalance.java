@@ -61,7 +61,7 @@ final class Rebalance {
     }
 
     private void prepare(String reason, long nowMillis) {
-        if (state.phase() == COMPLETING_REBALANCE) refuseThoseThatSync(nowMillis);
+        if (state.phase() == COMPLETING_REBALANCE) refusePendingSyncs(nowMillis);
         notSynced.clear();
         syncDeadlineMillis = NEVER;
         boolean first = state.phase() == EMPTY;
@@ -84,7 +84,7 @@ final class Rebalance {
     }
 
     /** Refuses pending SyncGroup requests. Their senders could not send heartbeats, so their sessions restart. */
-    private void refuseThoseThatSync(long nowMillis) {
+    private void refusePendingSyncs(long nowMillis) {
         for (Member member : state.roster().all()) {
             if (!member.isSyncing()) continue;
             member.refuse(GroupRefusals.rebalancing(), out);
@@ -159,7 +159,7 @@ final class Rebalance {
             drop(member);
             timeline.begin("member " + member.name() + " did not join in time", nowMillis);
         }
-        if (!roster.isEmpty() && !roster.electOneThatJoins()) {
+        if (!roster.isEmpty() && !roster.electRejoinedLeader()) {
             // only static members remain and none has rejoined: they stay until their sessions expire
             joinDeadlineMillis = nowMillis + roster.rebalanceTimeoutMillis();
             return;
@@ -254,7 +254,7 @@ final class Rebalance {
             if (initial && moreCame && initialLeftMillis > 0) waitForMore(nowMillis);
             else complete(nowMillis);
         }
-        if (syncDeadlineMillis <= nowMillis) giveUpThoseThatDoNotSync(nowMillis);
+        if (syncDeadlineMillis <= nowMillis) removeUnsyncedMembers(nowMillis);
     }
 
     private void waitForMore(long nowMillis) {
@@ -264,7 +264,7 @@ final class Rebalance {
         joinDeadlineMillis = nowMillis + delay;
     }
 
-    private void giveUpThoseThatDoNotSync(long nowMillis) {
+    private void removeUnsyncedMembers(long nowMillis) {
         syncDeadlineMillis = NEVER;
         for (String id : List.copyOf(notSynced)) {
             Member member = state.roster().find(id);

@@ -90,7 +90,7 @@ final class Roster {
     }
 
     /** Ensures that the leader is a member that has rejoined; false if none has. */
-    boolean electOneThatJoins() {
+    boolean electRejoinedLeader() {
         Member current = leader == null ? null : members.get(leader);
         if (current != null && current.isJoining()) return true;
         for (Member member : members.values()) {

@@ -51,7 +51,7 @@ final class ShareHeartbeats {
         if (why != null) out.answer(to, ConsumerHeartbeatSeen.refused(why));
         else if (beat.memberEpoch() < ShareHeartbeat.JOINS) leave(beat, to, now);
         else if (state.shares().find(beat.memberId()) == null) join(beat, to, now);
-        else goOn(beat, to, now);
+        else serveExisting(beat, to, now);
     }
 
     private @Nullable Refusal problem(ShareHeartbeat beat) {
@@ -77,12 +77,12 @@ final class ShareHeartbeats {
         serve(beat, to, now);
     }
 
-    private void goOn(ShareHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
+    private void serveExisting(ShareHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
         ShareMember known = Objects.requireNonNull(state.shares().find(beat.memberId()), "a member goes on");
-        ShareMember said = known.with(known.profile().with(beat));
-        if (!said.equals(known)) out.emit(new ShareMemberKept(said));
-        if (said.profile().wantsAs(known.profile())) targets.review(now);
-        else targets.renew(List.of("member " + ShareTimeline.name(said) + " subscribes to other topics"), now);
+        ShareMember updated = known.with(known.profile().with(beat));
+        if (!updated.equals(known)) out.emit(new ShareMemberKept(updated));
+        if (updated.profile().hasSameSubscription(known.profile())) targets.review(now);
+        else targets.renew(List.of("member " + ShareTimeline.name(updated) + " subscribes to other topics"), now);
         serve(beat, to, now);
     }
 

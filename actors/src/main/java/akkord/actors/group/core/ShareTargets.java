@@ -56,7 +56,7 @@ final class ShareTargets {
     void review(long nowMillis) {
         MetadataImage image = metadata.get();
         ConsumerTarget former = state.shares().target();
-        if (!topics.isNews(image, former)) return;
+        if (!topics.isNewImage(image, former)) return;
         SortedMap<String, SubscribedTopic> wanted = wanted(image);
         List<String> changes = WantedTopics.changes(former, wanted);
         if (!changes.isEmpty()) {

@@ -26,61 +26,61 @@ final class Acknowledgement {
     }
 
     /** Consecutive offsets with the same acknowledgement type. */
-    private record Said(long first, long last, AckType type) {}
+    private record AckRange(long first, long last, AckType type) {}
 
     /** @return the error, or null if the acknowledgements were applied */
     @Nullable
     Refusal acknowledge(String member, List<AckBatch> batches, long now) {
         Refusal malformed = AckRules.WITH_RENEWALS.check(batches);
         if (malformed != null) return malformed;
-        List<Said> said = new ArrayList<>();
-        batches.forEach(batch -> split(batch, said));
-        Refusal why = problem(member, said);
-        if (why == null) carryOut(said, now);
+        List<AckRange> acks = new ArrayList<>();
+        batches.forEach(batch -> split(batch, acks));
+        Refusal why = problem(member, acks);
+        if (why == null) apply(acks, now);
         return why;
     }
 
-    private static void split(AckBatch batch, List<Said> to) {
+    private static void split(AckBatch batch, List<AckRange> to) {
         if (batch.types().length == 1) {
-            to.add(new Said(batch.first(), batch.last(), batch.typeOf(batch.first())));
+            to.add(new AckRange(batch.first(), batch.last(), batch.typeOf(batch.first())));
             return;
         }
         long from = batch.first();
         for (long offset = batch.first(); offset < batch.last(); offset++) {
             if (batch.typeOf(offset) == batch.typeOf(offset + 1)) continue;
-            to.add(new Said(from, offset, batch.typeOf(offset)));
+            to.add(new AckRange(from, offset, batch.typeOf(offset)));
             from = offset + 1;
         }
-        to.add(new Said(from, batch.last(), batch.typeOf(batch.last())));
+        to.add(new AckRange(from, batch.last(), batch.typeOf(batch.last())));
     }
 
-    private @Nullable Refusal problem(String member, List<Said> said) {
-        for (Said each : said) {
+    private @Nullable Refusal problem(String member, List<AckRange> acks) {
+        for (AckRange each : acks) {
             // offsets below the start offset may have been deleted from the log, and need no acknowledgement
             if (state.hasBegun() && each.last() < inFlight.start()) continue;
             if (!state.hasBegun() || each.last() >= inFlight.end())
                 return ShareRefusals.neverGiven(each.first(), each.last());
             if (each.type() == AckType.RENEW && !limits.get().renews()) return ShareRefusals.noRenewals();
-            for (Stretch stretch : inFlight.over(each.first(), each.last()))
-                if (!stretch.isHeldBy(member)) return ShareRefusals.notHeld(stretch);
+            for (InFlightRange range : inFlight.over(each.first(), each.last()))
+                if (!range.isHeldBy(member)) return ShareRefusals.notHeld(range);
         }
         return null;
     }
 
-    private void carryOut(List<Said> said, long now) {
+    private void apply(List<AckRange> acks, long now) {
         Changes changes = release.changes();
-        for (Said each : said)
-            for (Stretch stretch : inFlight.over(each.first(), each.last())) carryOut(each, stretch, now, changes);
+        for (AckRange each : acks)
+            for (InFlightRange range : inFlight.over(each.first(), each.last())) apply(each, range, now, changes);
         changes.emit();
     }
 
-    private void carryOut(Said said, Stretch stretch, long now, Changes changes) {
-        switch (said.type()) {
-            case ACCEPT -> changes.done(stretch, Phase.ACKNOWLEDGED);
-            case GAP -> changes.done(stretch, Phase.ARCHIVED);
-            case REJECT -> changes.giveUp(stretch, Cause.REJECTED);
-            case RELEASE -> release.release(stretch, changes);
-            case RENEW -> release.lock(stretch.lockedUntil(now + limits.get().lockMillis()));
+    private void apply(AckRange acks, InFlightRange range, long now, Changes changes) {
+        switch (acks.type()) {
+            case ACCEPT -> changes.done(range, Phase.ACKNOWLEDGED);
+            case GAP -> changes.done(range, Phase.ARCHIVED);
+            case REJECT -> changes.giveUp(range, Cause.REJECTED);
+            case RELEASE -> release.release(range, changes);
+            case RENEW -> release.lock(range.lockedUntil(now + limits.get().lockMillis()));
         }
     }
 }

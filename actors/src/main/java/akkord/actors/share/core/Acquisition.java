@@ -35,9 +35,10 @@ final class Acquisition {
         if (!state.hasBegun()) return new Acquired(null, List.of(), at.lockMillis(), state.startOffset());
         List<AcquiredRange> ranges = new ArrayList<>();
         long lockUntil = now + at.lockMillis();
-        long left = again(member, readable, Math.max(0, recordsMax), lockUntil, ranges, at);
-        long fresh = Math.min(left, untouched(readable, at));
-        if (fresh > 0) give(Stretch.acquired(inFlight.end(), inFlight.end() + fresh - 1, 1, member, lockUntil), ranges);
+        long left = acquireReleased(member, readable, Math.max(0, recordsMax), lockUntil, ranges, at);
+        long fresh = Math.min(left, undeliveredRoom(readable, at));
+        if (fresh > 0)
+            give(InFlightRange.acquired(inFlight.end(), inFlight.end() + fresh - 1, 1, member, lockUntil), ranges);
         return new Acquired(null, ranges, at.lockMillis(), state.startOffset());
     }
 
@@ -50,12 +51,14 @@ final class Acquisition {
         List<AcquiredRange> ranges = new ArrayList<>();
         if (!state.hasBegun()) return new Acquired(null, ranges, at.lockMillis(), state.startOffset());
         long lockUntil = now + at.lockMillis();
-        for (Stretch each : inFlight.over(rest.first(), rest.last()))
+        for (InFlightRange each : inFlight.over(rest.first(), rest.last()))
             if (each.phase() == Phase.AVAILABLE && each.deliveries() < at.carefulFrom())
-                give(Stretch.acquired(each.first(), each.last(), each.deliveries() + 1, member, lockUntil), ranges);
+                give(
+                        InFlightRange.acquired(each.first(), each.last(), each.deliveries() + 1, member, lockUntil),
+                        ranges);
         long fresh = inFlight.end();
         if (fresh >= rest.first() && fresh <= rest.last())
-            give(Stretch.acquired(fresh, rest.last(), 1, member, lockUntil), ranges);
+            give(InFlightRange.acquired(fresh, rest.last(), 1, member, lockUntil), ranges);
         return new Acquired(null, ranges, at.lockMillis(), state.startOffset());
     }
 
@@ -71,7 +74,7 @@ final class Acquisition {
      *
      * @return how many more records the member may acquire
      */
-    private long again(
+    private long acquireReleased(
             String member,
             ReadableLog readable,
             long recordsMax,
@@ -80,7 +83,7 @@ final class Acquisition {
             ShareLimits at) {
         long left = recordsMax;
         while (left > 0) {
-            Stretch next = inFlight.firstAvailable();
+            InFlightRange next = inFlight.firstAvailable();
             if (next == null || next.first() >= readable.end()) break;
             if (next.deliveries() >= at.deliveriesMax()) {
                 giveUp(next);
@@ -88,46 +91,49 @@ final class Acquisition {
             }
             boolean careful = next.deliveries() >= at.carefulFrom();
             if (careful && !ranges.isEmpty()) return 0;
-            long count = Math.min(Math.min(left, readable.end() - next.first()), careful ? part(next, at) : left);
-            Stretch given = next.within(next.first(), Math.min(next.last(), next.first() + count - 1));
-            give(Stretch.acquired(given.first(), given.last(), given.deliveries() + 1, member, lockUntil), ranges);
+            long count =
+                    Math.min(Math.min(left, readable.end() - next.first()), careful ? redeliverySize(next, at) : left);
+            InFlightRange given = next.within(next.first(), Math.min(next.last(), next.first() + count - 1));
+            give(
+                    InFlightRange.acquired(given.first(), given.last(), given.deliveries() + 1, member, lockUntil),
+                    ranges);
             left = careful ? 0 : left - given.count();
         }
         return left;
     }
 
     /** How many records to redeliver together: half of the range, or a single one in the last attempt. */
-    private static long part(Stretch stretch, ShareLimits at) {
-        return at.isLastDelivery(stretch.deliveries()) ? 1 : Math.max(1, stretch.count() / 2);
+    private static long redeliverySize(InFlightRange range, ShareLimits at) {
+        return at.isLastDelivery(range.deliveries()) ? 1 : Math.max(1, range.count() / 2);
     }
 
     /** Archives a range that exceeds the delivery limit because the limit was lowered after its last delivery. */
-    private void giveUp(Stretch stretch) {
+    private void giveUp(InFlightRange range) {
         Changes changes = release.changes();
-        changes.giveUp(stretch, Cause.DELIVERED_TOO_OFTEN);
+        changes.giveUp(range, Cause.DELIVERED_TOO_OFTEN);
         changes.emit();
     }
 
-    private void give(Stretch stretch, List<AcquiredRange> ranges) {
-        release.lock(stretch);
-        short count = (short) stretch.deliveries();
+    private void give(InFlightRange range, List<AcquiredRange> ranges) {
+        release.lock(range);
+        short count = (short) range.deliveries();
         int end = ranges.size() - 1;
         if (end >= 0
-                && ranges.get(end).lastOffset() + 1 == stretch.first()
+                && ranges.get(end).lastOffset() + 1 == range.first()
                 && ranges.get(end).deliveryCount() == count)
-            ranges.set(end, new AcquiredRange(ranges.get(end).firstOffset(), stretch.last(), count));
-        else ranges.add(new AcquiredRange(stretch.first(), stretch.last(), count));
+            ranges.set(end, new AcquiredRange(ranges.get(end).firstOffset(), range.last(), count));
+        else ranges.add(new AcquiredRange(range.first(), range.last(), count));
     }
 
     /** How many offsets can be acquired for their first delivery. */
-    private long untouched(ReadableLog readable, ShareLimits at) {
+    private long undeliveredRoom(ReadableLog readable, ShareLimits at) {
         long room = at.recordLocksMax() - inFlight.locked();
         return Math.min(room, readable.end() - inFlight.end());
     }
 
     boolean isPossible(ReadableLog readable) {
         if (!state.hasBegun()) return true;
-        Stretch next = inFlight.firstAvailable();
-        return (next != null && next.first() < readable.end()) || untouched(readable, limits.get()) > 0;
+        InFlightRange next = inFlight.firstAvailable();
+        return (next != null && next.first() < readable.end()) || undeliveredRoom(readable, limits.get()) > 0;
     }
 }

@@ -24,20 +24,19 @@ final class Changes {
         this.out = out;
     }
 
-    void done(Stretch stretch, Phase phase) {
-        Changed.append(stretches, StoredStretch.done(stretch.first(), stretch.last(), phase));
+    void done(InFlightRange range, Phase phase) {
+        Changed.append(stretches, StoredStretch.done(range.first(), range.last(), phase));
     }
 
-    void available(Stretch stretch) {
-        Changed.append(
-                stretches, new StoredStretch(stretch.first(), stretch.last(), Phase.AVAILABLE, stretch.deliveries()));
+    void available(InFlightRange range) {
+        Changed.append(stretches, new StoredStretch(range.first(), range.last(), Phase.AVAILABLE, range.deliveries()));
     }
 
     /** Archives a range that was not accepted, and queues its dead letter if the group has a dead-letter topic. */
-    void giveUp(Stretch stretch, Cause cause) {
-        done(stretch, Phase.ARCHIVED);
+    void giveUp(InFlightRange range, Cause cause) {
+        done(range, Phase.ARCHIVED);
         if (!limits.wanted()) return;
-        DeadLetter letter = new DeadLetter(stretch.first(), stretch.last(), stretch.deliveries(), cause);
+        DeadLetter letter = new DeadLetter(range.first(), range.last(), range.deliveries(), cause);
         if (due.size() + letters.size() < limits.waitingMax()) letters.add(letter);
         else out.lost(new ShareEffect.LettersLost(List.of(letter), ShareEffect.LossCause.TOO_MANY_WAIT));
     }

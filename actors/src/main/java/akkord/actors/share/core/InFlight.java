@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InFlight {
 
-    private final NavigableMap<Long, Stretch> stretches = new TreeMap<>();
+    private final NavigableMap<Long, InFlightRange> stretches = new TreeMap<>();
     private long start;
     private long end;
     /** No offset below this one is available. */
@@ -49,24 +49,25 @@ final class InFlight {
         return end - start - archived;
     }
 
-    private void remove(Map<Long, Stretch> some) {
-        for (Stretch each : some.values()) archived -= archived(each);
+    private void remove(Map<Long, InFlightRange> some) {
+        for (InFlightRange each : some.values()) archived -= archived(each);
         some.clear();
     }
 
-    private static long archived(Stretch stretch) {
-        return stretch.phase() == Phase.ARCHIVED ? stretch.count() : 0;
+    private static long archived(InFlightRange range) {
+        return range.phase() == Phase.ARCHIVED ? range.count() : 0;
     }
 
-    Collection<Stretch> all() {
+    Collection<InFlightRange> all() {
         return stretches.values();
     }
 
     /** In the order of the offsets, cut to {@code first} and {@code last}. */
-    List<Stretch> over(long first, long last) {
-        List<Stretch> over = new ArrayList<>();
+    List<InFlightRange> over(long first, long last) {
+        List<InFlightRange> over = new ArrayList<>();
         Long from = stretches.floorKey(first);
-        for (Stretch each : stretches.tailMap(from == null ? first : from, true).values()) {
+        for (InFlightRange each :
+                stretches.tailMap(from == null ? first : from, true).values()) {
             if (each.first() > last) break;
             if (each.last() >= first) over.add(each.within(first, last));
         }
@@ -74,9 +75,10 @@ final class InFlight {
     }
 
     @Nullable
-    Stretch firstAvailable() {
+    InFlightRange firstAvailable() {
         Long from = stretches.floorKey(availableFrom);
-        for (Stretch each : stretches.tailMap(from == null ? start : from, true).values()) {
+        for (InFlightRange each :
+                stretches.tailMap(from == null ? start : from, true).values()) {
             availableFrom = each.first();
             if (each.phase() == Phase.AVAILABLE) return each;
         }
@@ -85,10 +87,10 @@ final class InFlight {
     }
 
     /** Sets the state of a range. Earlier offsets that were never delivered become available. */
-    void put(Stretch stretch) {
-        if (stretch.last() < start) return;
-        if (stretch.first() > end) put(Stretch.available(end, stretch.first() - 1, 0));
-        Stretch part = stretch.within(start, stretch.last());
+    void put(InFlightRange range) {
+        if (range.last() < start) return;
+        if (range.first() > end) put(InFlightRange.available(end, range.first() - 1, 0));
+        InFlightRange part = range.within(start, range.last());
         cut(part.first());
         cut(part.last() + 1);
         remove(stretches.subMap(part.first(), true, part.last(), true));
@@ -98,12 +100,12 @@ final class InFlight {
         join(part);
     }
 
-    private void join(Stretch part) {
-        Stretch joined = part;
-        Map.Entry<Long, Stretch> before = stretches.lowerEntry(part.first());
+    private void join(InFlightRange part) {
+        InFlightRange joined = part;
+        Map.Entry<Long, InFlightRange> before = stretches.lowerEntry(part.first());
         if (before != null && before.getValue().isContinuedBy(part))
             joined = before.getValue().upTo(part.last());
-        Stretch after = stretches.get(part.last() + 1);
+        InFlightRange after = stretches.get(part.last() + 1);
         if (after != null && joined.isContinuedBy(after)) {
             stretches.remove(after.first());
             joined = joined.upTo(after.last());
@@ -112,9 +114,9 @@ final class InFlight {
     }
 
     private void cut(long at) {
-        Map.Entry<Long, Stretch> around = stretches.lowerEntry(at);
+        Map.Entry<Long, InFlightRange> around = stretches.lowerEntry(at);
         if (around == null || around.getValue().last() < at) return;
-        Stretch whole = around.getValue();
+        InFlightRange whole = around.getValue();
         stretches.put(whole.first(), whole.upTo(at - 1));
         stretches.put(at, whole.within(at, whole.last()));
     }
@@ -129,8 +131,8 @@ final class InFlight {
     }
 
     /** Advances the start offset past acknowledged and archived offsets. */
-    void moveOn() {
-        Map.Entry<Long, Stretch> first = stretches.firstEntry();
+    void advanceStart() {
+        Map.Entry<Long, InFlightRange> first = stretches.firstEntry();
         while (first != null && first.getValue().phase().isDone()) {
             stretches.remove(first.getKey());
             archived -= archived(first.getValue());

@@ -26,9 +26,9 @@ final class Release {
     }
 
     /** Ends a failed delivery: makes the range available, or archives it at the delivery limit. */
-    void release(Stretch stretch, Changes changes) {
-        if (stretch.deliveries() < limits.get().deliveriesMax()) changes.available(stretch);
-        else changes.giveUp(stretch, Cause.DELIVERED_TOO_OFTEN);
+    void release(InFlightRange range, Changes changes) {
+        if (range.deliveries() < limits.get().deliveriesMax()) changes.available(range);
+        else changes.giveUp(range, Cause.DELIVERED_TOO_OFTEN);
     }
 
     Changes changes() {
@@ -39,16 +39,16 @@ final class Release {
         release(each -> each.isHeldBy(member));
     }
 
-    private void release(Predicate<Stretch> which) {
+    private void release(Predicate<InFlightRange> which) {
         Changes changes = changes();
-        for (Stretch each : inFlight.all()) if (which.test(each)) release(each, changes);
+        for (InFlightRange each : inFlight.all()) if (which.test(each)) release(each, changes);
         changes.emit();
     }
 
     /** Undoes an acquisition, including its delivery count. Not persisted, because the acquisition was not. */
     void giveBack(String member, List<OffsetRange> ranges) {
         for (OffsetRange range : ranges)
-            for (Stretch each : inFlight.over(range.first(), range.last()))
+            for (InFlightRange each : inFlight.over(range.first(), range.last()))
                 if (each.isHeldBy(member)) inFlight.put(each.undelivered());
     }
 
@@ -63,26 +63,28 @@ final class Release {
     }
 
     /** Records an acquired range and its lock expiry. */
-    void lock(Stretch stretch) {
-        inFlight.put(stretch);
-        nextDeadlineMillis = Math.min(nextDeadlineMillis, stretch.lockUntilMillis());
+    void lock(InFlightRange range) {
+        inFlight.put(range);
+        nextDeadlineMillis = Math.min(nextDeadlineMillis, range.lockUntilMillis());
     }
 
     /** Caps recovered locks at one lock duration, because the previous keeper's clock may differ. */
     void recovered(long now) {
         long latest = now + limits.get().lockMillis();
-        for (Stretch each : state.held()) lock(each.lockedUntil(Math.min(each.lockUntilMillis(), latest)));
+        for (InFlightRange each : state.held()) lock(each.lockedUntil(Math.min(each.lockUntilMillis(), latest)));
     }
 
     void heldUp(long millis) {
-        for (Stretch each : state.held()) lock(each.lockedUntil(each.lockUntilMillis() + millis));
+        for (InFlightRange each : state.held()) lock(each.lockedUntil(each.lockUntilMillis() + millis));
     }
 
     void timePassed(long now) {
         if (now < nextDeadlineMillis) return;
         release(each -> each.phase() == Phase.ACQUIRED && each.lockUntilMillis() <= now);
-        nextDeadlineMillis =
-                state.held().stream().mapToLong(Stretch::lockUntilMillis).min().orElse(NEVER);
+        nextDeadlineMillis = state.held().stream()
+                .mapToLong(InFlightRange::lockUntilMillis)
+                .min()
+                .orElse(NEVER);
     }
 
     long nextDeadlineMillis() {

@@ -46,7 +46,7 @@ public final class ShareCore {
     /** Applies a persisted event to a new core, oldest first. */
     public void replay(ShareEvent event) {
         // earlier locks are stale: a later keeper may have given the records to other members without persisting that
-        state.loseHolds();
+        state.dropLocks();
         state.apply(event);
     }
 
@@ -62,13 +62,13 @@ public final class ShareCore {
 
     /** Persists the locks for the next keeper. The last call to this core. */
     public List<ShareEffect> handOver() {
-        List<HeldStretch> held = state.held().stream().map(Stretch::held).toList();
+        List<HeldStretch> held = state.held().stream().map(InFlightRange::held).toList();
         if (!held.isEmpty()) out.emit(new Held(held, state.leaderEpoch()));
         return out.drain();
     }
 
     /** The acquired ranges, in offset order. */
-    List<Stretch> held() {
+    List<InFlightRange> held() {
         return state.held();
     }
 

@@ -15,11 +15,11 @@ final class ShareRefusals {
                         + " on, but the group has not been given as much");
     }
 
-    static Refusal notHeld(Stretch stretch) {
+    static Refusal notHeld(InFlightRange range) {
         return new Refusal(
                 ErrorCode.INVALID_RECORD_STATE,
-                "the member does not have the offsets " + stretch.first() + " to " + stretch.last() + " (any more): "
-                        + switch (stretch.phase()) {
+                "the member does not have the offsets " + range.first() + " to " + range.last() + " (any more): "
+                        + switch (range.phase()) {
                             case AVAILABLE -> "they are to be delivered again";
                             case ACQUIRED -> "another member has them";
                             case ACKNOWLEDGED -> "they have been accepted";

@@ -27,14 +27,14 @@ final class ShareState {
         if (event instanceof Begun at) begin(at.startOffset());
         else if (event instanceof StartMoved to) {
             inFlight.startAt(to.startOffset());
-            inFlight.moveOn();
+            inFlight.advanceStart();
         } else if (event instanceof Changed changed) {
-            changed.stretches().forEach(each -> inFlight.put(Stretch.of(each)));
-            inFlight.moveOn();
+            changed.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
+            inFlight.advanceStart();
             letters.add(changed.letters());
         } else if (event instanceof Held held) {
             leaderEpoch = held.leaderEpoch();
-            held.stretches().forEach(each -> inFlight.put(Stretch.of(each)));
+            held.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
         } else if (event instanceof LettersDone done) letters.done(done.count());
         else if (event instanceof Forgotten) forget();
     }
@@ -46,18 +46,18 @@ final class ShareState {
     /** A new leader epoch releases all locks. */
     void beginEpoch(int newLeaderEpoch) {
         leaderEpoch = newLeaderEpoch;
-        loseHolds();
+        dropLocks();
     }
 
     /** The acquired ranges, in offset order. */
-    List<Stretch> held() {
+    List<InFlightRange> held() {
         return inFlight.all().stream()
                 .filter(each -> each.phase() == Phase.ACQUIRED)
                 .toList();
     }
 
     /** Releases all locks without counting the deliveries, as after a crash. */
-    void loseHolds() {
+    void dropLocks() {
         held().forEach(each -> inFlight.put(each.undelivered()));
     }
 
@@ -77,7 +77,7 @@ final class ShareState {
         letters.add(snapshot.letters());
         if (snapshot.startOffset() == State.NEVER_READ) return;
         begin(snapshot.startOffset());
-        snapshot.stretches().forEach(each -> inFlight.put(Stretch.of(each)));
+        snapshot.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
         if (snapshot.held() != null) apply(snapshot.held());
     }
 
@@ -119,7 +119,7 @@ final class ShareState {
         List<Phase> counted = List.of(phases);
         long offsets = inFlight.all().stream()
                 .filter(each -> counted.contains(each.phase()))
-                .mapToLong(Stretch::count)
+                .mapToLong(InFlightRange::count)
                 .sum();
         return (int) Math.min(Integer.MAX_VALUE, offsets);
     }

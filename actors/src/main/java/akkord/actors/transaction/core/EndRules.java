@@ -72,16 +72,16 @@ final class EndRules {
         boolean isFormer = by.equals(state().former()) && request.bumpsEpoch();
         if (outcome != null && by.equals(outcome.producer())) {
             boolean isSame = outcome.commits() == request.commits();
-            if (isSame && isFormer) return goOn(by, now);
+            if (isSame && isFormer) return resendIdentity(by, now);
             // the producer has moved on or was replaced, so the reply does not reveal the current id and epoch
             if (isSame && request.commits()) return Attempt.done(ended(by));
-            if (isFormer) return refuse(refusals.endedOtherwise(request.commits()));
+            if (isFormer) return refuse(refusals.oppositeOutcome(request.commits()));
         }
         return refuse(by.id() == state().producer().id() ? refusals.fenced(by) : refusals.unknown(by));
     }
 
     /** The producer repeats EndTxn because it missed the response with its new id and epoch. */
-    private Attempt<Ended> goOn(ProducerIdentity by, long now) {
+    private Attempt<Ended> resendIdentity(ProducerIdentity by, long now) {
         if (state().producer().mayBeGiven()) return Attempt.done(ended(state().producer()));
         if (state().isEnding()) return refusals.isEnding();
         ProducerIdentity next = ids.take();

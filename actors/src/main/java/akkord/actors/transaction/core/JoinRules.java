@@ -19,17 +19,17 @@ final class JoinRules {
     private final TransactionOutbox out;
     private final TransactionRefusals refusals;
     private final Registration registration;
-    private final JoinedParticipants attendance;
+    private final JoinedParticipants participants;
 
     JoinRules(
             TransactionOutbox out,
             TransactionRefusals refusals,
             Registration registration,
-            JoinedParticipants attendance) {
+            JoinedParticipants participants) {
         this.out = out;
         this.refusals = refusals;
         this.registration = registration;
-        this.attendance = attendance;
+        this.participants = participants;
     }
 
     /** @param onlyCheck whether to verify that all are in the transaction, without adding any */
@@ -40,19 +40,19 @@ final class JoinRules {
                 || by.id() != state.producer().id()) return refuse(refusals.unknown(by));
         if (!by.equals(state.producer()) || !by.mayBeGiven()) return refuse(refusals.fenced(by));
         boolean isOpen = state.phase() == TransactionPhase.ONGOING;
-        if (isOpen && attendance.hasAll(partitions, groups))
+        if (isOpen && participants.hasAll(partitions, groups))
             return Attempt.done(new TransactionReply.Joined(null, state.number()));
         if (onlyCheck) return refuse(refusals.notPartOfIt());
         if (state.isEnding()) return refusals.isEnding();
         if (!registration.isInUse(now)) return refusals.noDirectory();
         if (isOpen) record(partitions, groups, now);
         else begin(partitions, groups, now);
-        attendance.join(partitions, groups);
+        participants.join(partitions, groups);
         return Attempt.done(new TransactionReply.Joined(null, out.state().number()));
     }
 
     private void begin(List<TopicIdPartition> partitions, List<String> groups, long now) {
-        JoinedParticipants.Expected expected = attendance.begin();
+        JoinedParticipants.Expected expected = participants.begin();
         Set<TopicIdPartition> allPartitions = new LinkedHashSet<>(partitions);
         allPartitions.addAll(expected.partitions());
         Set<String> allGroups = new LinkedHashSet<>(groups);

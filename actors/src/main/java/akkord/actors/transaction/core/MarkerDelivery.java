@@ -21,30 +21,30 @@ final class MarkerDelivery {
 
     private final String transactionalId;
     private final TransactionOutbox out;
-    private final JoinedParticipants attendance;
+    private final JoinedParticipants participants;
     private final MarkerPace pace;
     private final Set<TopicIdPartition> partitions = new LinkedHashSet<>();
     private final Set<String> groups = new LinkedHashSet<>();
     private long againAtMillis = NEVER;
     private long pauseMillis;
     private long beganAtMillis;
-    private boolean isSaid;
+    private boolean hangReported;
 
-    MarkerDelivery(String transactionalId, TransactionOutbox out, JoinedParticipants attendance, MarkerPace pace) {
+    MarkerDelivery(String transactionalId, TransactionOutbox out, JoinedParticipants participants, MarkerPace pace) {
         this.transactionalId = transactionalId;
         this.out = out;
-        this.attendance = attendance;
+        this.participants = participants;
         this.pace = pace;
     }
 
     /** Starts the delivery. It completes at once if none of the persisted participants has actually joined. */
     void begin(long now) {
         if (!out.state().isEnding()) return;
-        partitions.addAll(attendance.partitions());
-        groups.addAll(attendance.groups());
+        partitions.addAll(participants.partitions());
+        groups.addAll(participants.groups());
         pauseMillis = pace.retryMinMillis();
         beganAtMillis = now;
-        isSaid = false;
+        hangReported = false;
         if (partitions.isEmpty() && groups.isEmpty()) complete(now);
         else send(now);
     }
@@ -73,7 +73,7 @@ final class MarkerDelivery {
     private void complete(long now) {
         againAtMillis = NEVER;
         out.emitWithNext(new Completed(now));
-        if (isSaid) say("transaction-ended", "has ended after all", Map.of());
+        if (hangReported) report("transaction-ended", "has ended after all", Map.of());
     }
 
     private void sendSoon(Refusal why, long now) {
@@ -81,12 +81,12 @@ final class MarkerDelivery {
             againAtMillis = now + pauseMillis;
             pauseMillis = Math.min(2 * pauseMillis, pace.retryMaxMillis());
         }
-        if (isSaid || now - beganAtMillis < pace.hangsMillis()) return;
-        isSaid = true;
-        say("transaction-hangs", "cannot be ended everywhere: " + why.message(), Map.of("why", why.toString()));
+        if (hangReported || now - beganAtMillis < pace.hangsMillis()) return;
+        hangReported = true;
+        report("transaction-hangs", "cannot be ended everywhere: " + why.message(), Map.of("why", why.toString()));
     }
 
-    private void say(String kind, String what, Map<String, String> details) {
+    private void report(String kind, String what, Map<String, String> details) {
         Map<String, String> all = new HashMap<>(details);
         all.put("transactionalId", transactionalId);
         out.add(new Tell(kind, "a transaction of transactional id " + transactionalId + " " + what, all));

@@ -49,7 +49,7 @@ final class ProducerRules {
         if (number != null && number.equals(state().initRequest())) return repeated();
         if (number != null && number.precedes(state().initRequest())) return refuse(refusals.lateBegin());
         // As in Kafka, an unknown or expired transactional id accepts any producer id, and replaces it with a new one.
-        if (former != null && state().phase() != TransactionPhase.DEAD && !mayGoOn(former))
+        if (former != null && state().phase() != TransactionPhase.DEAD && !isCurrentOrPrevious(former))
             return refuse(refusals.fenced(former));
         // requested in parallel with the registration in the directory, because both take time
         if (state().phase() == TransactionPhase.DEAD) ids.prepare();
@@ -73,7 +73,7 @@ final class ProducerRules {
     }
 
     /** Whether {@code former} is the current identity or its direct predecessor. Any other has been fenced. */
-    private boolean mayGoOn(ProducerIdentity former) {
+    private boolean isCurrentOrPrevious(ProducerIdentity former) {
         return former.equals(state().producer()) || former.equals(state().former());
     }
 

@@ -31,7 +31,7 @@ public final class TransactionCore {
     private final TransactionLimits limits;
     private final TransactionOutbox out;
     private final Registration registration;
-    private final JoinedParticipants attendance = new JoinedParticipants();
+    private final JoinedParticipants participants = new JoinedParticipants();
     private final FreshProducerIds ids;
     private final MarkerDelivery markers;
     private final EndRules ending;
@@ -50,9 +50,9 @@ public final class TransactionCore {
         ids = new FreshProducerIds(out);
         TransactionRefusals refusals = new TransactionRefusals(transactionalId);
         registration = new Registration(transactionalId, out);
-        markers = new MarkerDelivery(transactionalId, out, attendance, limits.markers());
+        markers = new MarkerDelivery(transactionalId, out, participants, limits.markers());
         ending = new EndRules(out, refusals, ids, markers);
-        joining = new JoinRules(out, refusals, registration, attendance);
+        joining = new JoinRules(out, refusals, registration, participants);
         producers = new ProducerRules(transactionalId, out, refusals, limits, registration, ids, ending);
         waiting = new WaitingRequests(out, limits);
     }
@@ -70,7 +70,7 @@ public final class TransactionCore {
     public List<TransactionEffect> recovered(long nowMillis) {
         leftOpen = out.state().number();
         aheadMillis = Math.max(0, out.state().startMillis() - nowMillis);
-        attendance.recovered(out.state());
+        participants.recovered(out.state());
         markers.begin(nowMillis);
         return out.drain();
     }
@@ -139,8 +139,8 @@ public final class TransactionCore {
                 state.producer().epoch(),
                 state.timeoutMillis(),
                 state.startMillis(),
-                state.atRest() ? List.of() : attendance.partitions(),
-                state.atRest() ? List.of() : attendance.groups());
+                state.atRest() ? List.of() : participants.partitions(),
+                state.atRest() ? List.of() : participants.groups());
     }
 
     /**
@@ -221,7 +221,7 @@ public final class TransactionCore {
 
     /** Persists the deferred event for the next coordinator. The last call to this core. */
     public List<TransactionEffect> handOver() {
-        out.writePutOff();
+        out.writeDeferred();
         return out.drain();
     }
 
@@ -236,7 +236,7 @@ public final class TransactionCore {
         TransactionState state = out.state();
         boolean isKnown = state.phase() != TransactionPhase.DEAD;
         if (isKnown && nowMillis >= expiresAtMillis()) out.emit(new Expired(nowMillis));
-        out.writePutOff();
+        out.writeDeferred();
         out.confirm(nowMillis);
         registration.rest(atRest(), nowMillis);
         return out.drain();

@@ -20,7 +20,7 @@ final class TransactionOutbox {
 
     private TransactionState state = TransactionState.NOTHING;
     private List<TransactionEffect> effects = new ArrayList<>();
-    private @Nullable TransactionEvent putOff;
+    private @Nullable TransactionEvent deferred;
     private final long trustedMillis;
     private @Nullable Long writtenMillis;
 
@@ -43,7 +43,7 @@ final class TransactionOutbox {
 
     /** Applies the event now and adds an effect that persists it. */
     void emit(TransactionEvent event) {
-        writePutOff();
+        writeDeferred();
         state = state.with(event);
         effects.add(new Persist(event));
     }
@@ -52,15 +52,15 @@ final class TransactionOutbox {
      * Applies the event now and persists it with the next one. A coordinator that recovers without it derives it again.
      */
     void emitWithNext(TransactionEvent event) {
-        writePutOff();
+        writeDeferred();
         state = state.with(event);
-        putOff = event;
+        deferred = event;
     }
 
     /** Persists the deferred event, if there is one. */
-    void writePutOff() {
-        if (putOff != null) effects.add(new Persist(putOff));
-        putOff = null;
+    void writeDeferred() {
+        if (deferred != null) effects.add(new Persist(deferred));
+        deferred = null;
     }
 
     /**

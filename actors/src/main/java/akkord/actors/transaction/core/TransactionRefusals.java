@@ -61,7 +61,7 @@ final class TransactionRefusals {
      * A commit after an abort gets PRODUCER_FENCED, on which Kafka Streams restarts its producer. Any other error would
      * stop the stream thread.
      */
-    Refusal endedOtherwise(boolean commits) {
+    Refusal oppositeOutcome(boolean commits) {
         return new Refusal(
                 commits ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_TXN_STATE,
                 "the transaction of transactional id " + transactionalId + " was "

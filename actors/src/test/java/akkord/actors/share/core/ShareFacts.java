@@ -215,7 +215,7 @@ final class ShareFacts {
      * @param restored what has survived
      * @param heldNow what members have, if the keeper before the last one stopped in good order
      */
-    void failedOver(ShareSnapshot restored, List<Stretch> heldNow, boolean isWritten) {
+    void failedOver(ShareSnapshot restored, List<InFlightRange> heldNow, boolean isWritten) {
         if (isWritten) written();
         held.clear();
         done = (BitSet) doneWritten.clone();
@@ -228,7 +228,7 @@ final class ShareFacts {
                 "restored at " + restored.startOffset() + ", not " + start);
         deliveries.clear();
         deliveriesWritten.forEach((offset, times) -> deliveries.put(offset, times));
-        for (Stretch each : heldNow)
+        for (InFlightRange each : heldNow)
             for (long offset = each.first(); offset <= each.last(); offset++) {
                 held.put(offset, new Held(each.member(), each.lockUntilMillis()));
                 deliveries.merge(offset, 1, Integer::sum);

@@ -269,9 +269,9 @@ final class SimulatedShare {
         unwritten.clear();
         for (ShareEffect effect : effects) if (effect instanceof ShareEffect.Answer<?> answer) answer.give();
         facts.written();
-        long heldBefore = core.held().stream().mapToLong(Stretch::count).sum();
+        long heldBefore = core.held().stream().mapToLong(InFlightRange::count).sum();
         recover();
-        if (core.held().stream().mapToLong(Stretch::count).sum() != heldBefore)
+        if (core.held().stream().mapToLong(InFlightRange::count).sum() != heldBefore)
             throw new AssertionError("a planned stop has lost what members have");
         facts.check(core.snapshot(), core.nextDeadlineMillis(), now);
     }

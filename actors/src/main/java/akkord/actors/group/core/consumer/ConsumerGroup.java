@@ -22,7 +22,7 @@ public final class ConsumerGroup {
     private Map<String, String> idsByInstance = Map.of();
     private Map<TopicIdPartition, String> holders = Map.of();
     private Set<String> unsettled = Set.of();
-    private boolean furnished;
+    private boolean allocated;
     private ConsumerTarget target = ConsumerTarget.NONE;
 
     public void clear() {
@@ -30,28 +30,28 @@ public final class ConsumerGroup {
         idsByInstance = Map.of();
         holders = Map.of();
         unsettled = Set.of();
-        furnished = false;
+        allocated = false;
         target = ConsumerTarget.NONE;
     }
 
-    private void furnish() {
-        if (furnished) return;
+    private void allocate() {
+        if (allocated) return;
         members = new LinkedHashMap<>();
         idsByInstance = new HashMap<>();
         holders = new HashMap<>();
         unsettled = new HashSet<>();
-        furnished = true;
+        allocated = true;
     }
 
     /** Adds or updates a member. */
     public void keep(ConsumerMember member) {
-        furnish();
+        allocate();
         ConsumerMember former = members.get(member.id());
         if (former != null) forget(former);
         members.put(member.id(), member);
         if (member.instanceId() != null) idsByInstance.put(member.instanceId(), member.id());
         for (TopicIdPartition each : TopicIdPartitions.each(member.held())) holders.put(each, member.id());
-        judge(member);
+        updateSettled(member);
     }
 
     /** Replaces a static member by its new process, in the target assignment too. */
@@ -80,10 +80,10 @@ public final class ConsumerGroup {
 
     public void setTarget(ConsumerTarget newTarget) {
         target = newTarget;
-        members.values().forEach(this::judge);
+        members.values().forEach(this::updateSettled);
     }
 
-    private void judge(ConsumerMember member) {
+    private void updateSettled(ConsumerMember member) {
         // a new member is unsettled until a target includes it
         boolean settled = member.away()
                 || (target.members().containsKey(member.id())

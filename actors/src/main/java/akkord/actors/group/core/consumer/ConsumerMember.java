@@ -67,7 +67,7 @@ public record ConsumerMember(
     }
 
     /** The same member using the classic protocol, or the consumer protocol if {@code part} is null. */
-    public ConsumerMember speaking(@Nullable ClassicPart part) {
+    public ConsumerMember withClassic(@Nullable ClassicPart part) {
         return new ConsumerMember(id, instanceId, profile, epoch, previousEpoch, assigned, revoking, gained, part);
     }
 

@@ -17,7 +17,7 @@ public final class Liveness {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private static final class Sign {
+    private static final class Tracker {
         private final Session session = new Session();
         private final HeartbeatGaps gaps = new HeartbeatGaps();
         private OptionalLong expectedMillis = OptionalLong.empty();
@@ -28,24 +28,24 @@ public final class Liveness {
         private boolean mayJoinAgain;
     }
 
-    private final Map<String, Sign> signs = new HashMap<>();
+    private final Map<String, Tracker> trackers = new HashMap<>();
 
     /** Restarts the member's session with this timeout. */
     public void heard(String id, long nowMillis, int sessionTimeoutMillis) {
-        Sign sign = signs.computeIfAbsent(id, unknown -> new Sign());
-        sign.session.heard(nowMillis, sessionTimeoutMillis);
+        Tracker tracker = trackers.computeIfAbsent(id, unknown -> new Tracker());
+        tracker.session.heard(nowMillis, sessionTimeoutMillis);
     }
 
     /** The member has sent a valid heartbeat in its epoch, so it is not expected to rejoin. */
-    public void goesOn(String id) {
-        Sign sign = signs.get(id);
-        if (sign != null) sign.mayJoinAgain = false;
+    public void continuesInEpoch(String id) {
+        Tracker tracker = trackers.get(id);
+        if (tracker != null) tracker.mayJoinAgain = false;
     }
 
     /** The member was fenced, and must drop all its partitions and rejoin. */
     public void mustJoinAgain(String id) {
-        Sign sign = signs.get(id);
-        if (sign != null) sign.mayJoinAgain = true;
+        Tracker tracker = trackers.get(id);
+        if (tracker != null) tracker.mayJoinAgain = true;
     }
 
     /**
@@ -54,55 +54,55 @@ public final class Liveness {
      * retries it.
      */
     public boolean joinsAgain(String id) {
-        Sign sign = signs.get(id);
-        if (sign == null || sign.mayJoinAgain || sign.reads == null || sign.reads.isEmpty()) return true;
-        sign.mayJoinAgain = true;
+        Tracker tracker = trackers.get(id);
+        if (tracker == null || tracker.mayJoinAgain || tracker.reads == null || tracker.reads.isEmpty()) return true;
+        tracker.mayJoinAgain = true;
         return false;
     }
 
     /** Records the heartbeat interval that was sent to the member. */
     public void expectHeartbeat(String id, int withinMillis) {
-        Sign sign = signs.get(id);
-        if (sign != null) sign.expectedMillis = OptionalLong.of(withinMillis);
+        Tracker tracker = trackers.get(id);
+        if (tracker != null) tracker.expectedMillis = OptionalLong.of(withinMillis);
     }
 
     /** Records a heartbeat of a classic member, whose interval must be measured. */
     public void beat(String id, int generation, long nowMillis) {
-        Sign sign = signs.get(id);
-        if (sign != null) sign.gaps.beat(generation, nowMillis);
+        Tracker tracker = trackers.get(id);
+        if (tracker != null) tracker.gaps.beat(generation, nowMillis);
     }
 
     /** The member's heartbeat interval, as sent to it or as measured; empty if unknown. */
     public OptionalLong heartbeatMillis(String id) {
-        Sign sign = signs.get(id);
-        if (sign == null) return OptionalLong.empty();
-        return sign.expectedMillis.isPresent() ? sign.expectedMillis : sign.gaps.longestMillis();
+        Tracker tracker = trackers.get(id);
+        if (tracker == null) return OptionalLong.empty();
+        return tracker.expectedMillis.isPresent() ? tracker.expectedMillis : tracker.gaps.longestMillis();
     }
 
     /** See {@link Session#connectionClosed}. */
     public void connectionClosed(String id, long nowMillis, long graceMillis) {
-        Sign sign = signs.get(id);
-        if (sign != null) sign.session.connectionClosed(nowMillis, graceMillis);
+        Tracker tracker = trackers.get(id);
+        if (tracker != null) tracker.session.connectionClosed(nowMillis, graceMillis);
     }
 
     /** Records the partitions that the member reports as owned. */
     public void reads(String id, Set<TopicIdPartition> partitions) {
-        Sign sign = signs.get(id);
-        if (sign == null) return;
-        sign.reads = partitions;
-        sign.taken.addAll(partitions);
+        Tracker tracker = trackers.get(id);
+        if (tracker == null) return;
+        tracker.reads = partitions;
+        tracker.taken.addAll(partitions);
     }
 
     /** The partitions that the member last reported as owned; null before its first report. */
     public @Nullable Set<TopicIdPartition> reads(String id) {
-        Sign sign = signs.get(id);
-        return sign == null ? null : sign.reads;
+        Tracker tracker = trackers.get(id);
+        return tracker == null ? null : tracker.reads;
     }
 
     /** The partitions that the member has reported as owned at any time since they were assigned to it. */
     public Set<TopicIdPartition> taken(String id) {
-        Sign sign = signs.get(id);
-        return sign == null ? Set.of() : sign.taken;
+        Tracker tracker = trackers.get(id);
+        return tracker == null ? Set.of() : tracker.taken;
     }
 
     /**
@@ -111,70 +111,70 @@ public final class Liveness {
      * @param repeatsItself whether the member sent a full request, because it may have missed a response
      */
     public void told(String id, Set<TopicIdPartition> partitions, boolean repeatsItself) {
-        Sign sign = signs.get(id);
-        if (sign != null) sign.mayStaySilent = repeatsItself && partitions.equals(sign.reads);
+        Tracker tracker = trackers.get(id);
+        if (tracker != null) tracker.mayStaySilent = repeatsItself && partitions.equals(tracker.reads);
     }
 
     /** Whether the last assignment may have been no change for the member, so that it sends no report. */
     public boolean mayStaySilent(String id) {
-        Sign sign = signs.get(id);
-        return sign != null && sign.mayStaySilent;
+        Tracker tracker = trackers.get(id);
+        return tracker != null && tracker.mayStaySilent;
     }
 
     /** Sets the revocation deadline, unless an earlier one is pending. */
     public void mustGiveUpBy(String id, long atMillis) {
-        Sign sign = signs.get(id);
-        if (sign != null) sign.giveUpByMillis = Math.min(sign.giveUpByMillis, atMillis);
+        Tracker tracker = trackers.get(id);
+        if (tracker != null) tracker.giveUpByMillis = Math.min(tracker.giveUpByMillis, atMillis);
     }
 
     /** The member has revoked these partitions, which may later be assigned to it again. */
     public void hasGivenUp(String id, Collection<TopicIdPartition> partitions) {
-        Sign sign = signs.get(id);
-        if (sign == null) return;
-        sign.giveUpByMillis = NEVER;
-        sign.taken.removeAll(partitions);
+        Tracker tracker = trackers.get(id);
+        if (tracker == null) return;
+        tracker.giveUpByMillis = NEVER;
+        tracker.taken.removeAll(partitions);
     }
 
     public void forget(String id) {
-        signs.remove(id);
+        trackers.remove(id);
     }
 
     public void clear() {
-        signs.clear();
+        trackers.clear();
     }
 
     public long heardMillis(String id) {
-        Sign sign = signs.get(id);
-        return sign == null ? 0 : sign.session.heardMillis();
+        Tracker tracker = trackers.get(id);
+        return tracker == null ? 0 : tracker.session.heardMillis();
     }
 
     /** Why the session expired, for the log. */
     public String silence(String id, long nowMillis) {
-        Sign sign = signs.get(id);
-        return sign == null ? "was never heard of" : sign.session.silence(nowMillis);
+        Tracker tracker = trackers.get(id);
+        return tracker == null ? "was never heard of" : tracker.session.silence(nowMillis);
     }
 
     public boolean sessionOver(String id, long nowMillis) {
-        Sign sign = signs.get(id);
-        return sign != null && sign.session.isOver(nowMillis);
+        Tracker tracker = trackers.get(id);
+        return tracker != null && tracker.session.isOver(nowMillis);
     }
 
     /** Whether a revocation or a rejoin is outstanding. */
     public boolean mustGiveUp(String id) {
-        Sign sign = signs.get(id);
-        return sign != null && sign.giveUpByMillis != NEVER;
+        Tracker tracker = trackers.get(id);
+        return tracker != null && tracker.giveUpByMillis != NEVER;
     }
 
     public boolean tooSlow(String id, long nowMillis) {
-        Sign sign = signs.get(id);
-        return sign != null && sign.giveUpByMillis <= nowMillis;
+        Tracker tracker = trackers.get(id);
+        return tracker != null && tracker.giveUpByMillis <= nowMillis;
     }
 
     /** The earliest session or revocation deadline; Long.MAX_VALUE if there is none. */
     public long nextDeadlineMillis() {
         long next = NEVER;
-        for (Sign sign : signs.values())
-            next = Math.min(next, Math.min(sign.session.endsMillis(), sign.giveUpByMillis));
+        for (Tracker tracker : trackers.values())
+            next = Math.min(next, Math.min(tracker.session.endsMillis(), tracker.giveUpByMillis));
         return next;
     }
 }

@@ -90,7 +90,7 @@ public record MemberProfile(
     }
 
     /** Whether both have the same subscription. */
-    public boolean wantsAs(MemberProfile other) {
+    public boolean hasSameSubscription(MemberProfile other) {
         return topics.equals(other.topics) && regex.equals(other.regex) && Objects.equals(subject, other.subject);
     }
 }

@@ -36,7 +36,7 @@ public final class WantedTopics {
      * Whether the image is unchecked and not older than the target. A coordinator that has just moved may have older
      * metadata than its predecessor.
      */
-    public boolean isNews(MetadataImage image, ConsumerTarget former) {
+    public boolean isNewImage(MetadataImage image, ConsumerTarget former) {
         if (image == seen || image.version() < former.metadataVersion()) return false;
         seen = image;
         return true;

@@ -32,7 +32,7 @@ public final class ShareGroup {
     /** The last known id of each subscribed topic, to detect that a topic was deleted and recreated. */
     private Map<String, TopicId> read = Map.of();
 
-    private boolean furnished;
+    private boolean allocated;
     private ConsumerTarget target = ConsumerTarget.NONE;
     private long keptVersion;
 
@@ -41,23 +41,23 @@ public final class ShareGroup {
         kept = Collections.emptySortedSet();
         later = Collections.emptySortedSet();
         read = Map.of();
-        furnished = false;
+        allocated = false;
         target = ConsumerTarget.NONE;
         keptVersion = 0;
     }
 
-    private void furnish() {
-        if (furnished) return;
+    private void allocate() {
+        if (allocated) return;
         members = new LinkedHashMap<>();
         kept = new TreeSet<>();
         later = new TreeSet<>();
         read = new HashMap<>();
-        furnished = true;
+        allocated = true;
     }
 
     /** Adds or updates a member. */
     public void keep(ShareMember member) {
-        furnish();
+        allocate();
         members.put(member.id(), member);
     }
 
@@ -66,7 +66,7 @@ public final class ShareGroup {
     }
 
     public void setTarget(ConsumerTarget newTarget) {
-        furnish();
+        allocate();
         target = newTarget;
         read.keySet()
                 .retainAll(members.values().stream()
@@ -96,14 +96,14 @@ public final class ShareGroup {
 
     /** Records that these partitions have state. */
     public void keepShares(Collection<TopicIdPartitions> partitions, long metadataVersion) {
-        furnish();
+        allocate();
         kept.addAll(TopicIdPartitions.each(partitions));
         keptVersion = Math.max(keptVersion, metadataVersion);
     }
 
     /** Records that these topics no longer have state. */
     public void dropShares(Collection<TopicId> topics) {
-        furnish();
+        allocate();
         kept.removeIf(each -> topics.contains(each.topic()));
         later.removeIf(each -> topics.contains(each.topic()));
     }

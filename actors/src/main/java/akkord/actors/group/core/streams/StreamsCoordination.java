@@ -82,7 +82,7 @@ public final class StreamsCoordination {
     }
 
     /** Whether a closed connection shortens the member's session. A static member may restart without a rebalance. */
-    public boolean mayBeHastened(String memberId) {
+    public boolean mayShortenSession(String memberId) {
         StreamsMember member = group.find(memberId);
         return member != null && member.instanceId() == null;
     }

@@ -28,7 +28,7 @@ public final class StreamsGroup {
     private Map<TaskId, String> workers = Map.of();
     private Map<Copy, String> copies = Map.of();
     private Set<String> unsettled = Set.of();
-    private boolean furnished;
+    private boolean allocated;
     private @Nullable Topology topology;
     private StreamsTarget target = StreamsTarget.NONE;
     private int revision;
@@ -45,7 +45,7 @@ public final class StreamsGroup {
         workers = Map.of();
         copies = Map.of();
         unsettled = Set.of();
-        furnished = false;
+        allocated = false;
         topology = null;
         target = StreamsTarget.NONE;
         revision = 0;
@@ -53,19 +53,19 @@ public final class StreamsGroup {
         endedBy = null;
     }
 
-    private void furnish() {
-        if (furnished) return;
+    private void allocate() {
+        if (allocated) return;
         members = new LinkedHashMap<>();
         idsByInstance = new HashMap<>();
         workers = new HashMap<>();
         copies = new HashMap<>();
         unsettled = new HashSet<>();
-        furnished = true;
+        allocated = true;
     }
 
     /** Adds or updates a member. */
     public void keep(StreamsMember member) {
-        furnish();
+        allocate();
         StreamsMember former = members.get(member.id());
         if (former != null) forget(former);
         revision++;
@@ -88,7 +88,7 @@ public final class StreamsGroup {
         if (member.instanceId() != null) idsByInstance.put(member.instanceId(), member.id());
         for (TaskId task : member.activeHeld()) workers.put(task, member.id());
         for (TaskId task : member.held()) copies.put(new Copy(member.profile().processId(), task), member.id());
-        judge(member);
+        updateSettled(member);
     }
 
     /** Replaces a static member by its new process, in the target assignment too. */
@@ -120,13 +120,13 @@ public final class StreamsGroup {
     }
 
     public void setTarget(StreamsTarget newTarget) {
-        furnish();
+        allocate();
         target = newTarget;
         topics = null;
-        members.values().forEach(this::judge);
+        members.values().forEach(this::updateSettled);
     }
 
-    private void judge(StreamsMember member) {
+    private void updateSettled(StreamsMember member) {
         boolean settled = member.away()
                 || (target.members().containsKey(member.id())
                         && member.epoch() == target.epoch()
@@ -147,7 +147,7 @@ public final class StreamsGroup {
 
     public void load(StreamsSnapshot snapshot) {
         clear();
-        furnish();
+        allocate();
         target = snapshot.target();
         topology = snapshot.topology();
         snapshot.members().forEach(this::add);

@@ -63,7 +63,7 @@ final class StreamsHeartbeats {
         if (why == null) targets.heardFrom(beat.subject());
         if (why != null) port.answer(to, StreamsHeartbeatSeen.refused(why));
         else if (brought != null) join(beat, brought, to, now);
-        else goOn(beat, to, now);
+        else serveExisting(beat, to, now);
     }
 
     private @Nullable Refusal joinProblem(StreamsHeartbeat beat, Topology topology) {
@@ -117,12 +117,12 @@ final class StreamsHeartbeats {
      * revoking tasks stay its own until it reports otherwise.
      */
     private void joinAgain(StreamsMember known, StreamsHeartbeat beat, boolean otherTopology, long now) {
-        StreamsMember said = known.with(known.profile().with(beat)).toldAgain(group.revision() + 1);
-        port.keep(said);
-        reports.told(said.id());
-        members.mustObey(said, now);
-        hear(said, beat, now);
-        update(known, said, otherTopology, now);
+        StreamsMember updated = known.with(known.profile().with(beat)).toldAgain(group.revision() + 1);
+        port.keep(updated);
+        reports.told(updated.id());
+        members.startAssignmentTimeout(updated, now);
+        hear(updated, beat, now);
+        update(known, updated, otherTopology, now);
     }
 
     /** A new process of a static member takes over the target assignment of the old one, without a rebalance. */
@@ -135,9 +135,9 @@ final class StreamsHeartbeats {
         update(former, by, otherTopology, now);
     }
 
-    private void update(StreamsMember known, StreamsMember said, boolean otherTopology, long now) {
-        if (!otherTopology && said.profile().worksAs(known.profile())) targets.review(now);
-        else targets.renew(List.of(timeline.name(said) + " has changed"), now);
+    private void update(StreamsMember known, StreamsMember updated, boolean otherTopology, long now) {
+        if (!otherTopology && updated.profile().hasSameAssignmentInputs(known.profile())) targets.review(now);
+        else targets.renew(List.of(timeline.name(updated) + " has changed"), now);
     }
 
     private @Nullable Refusal problem(StreamsHeartbeat beat) {
@@ -150,19 +150,20 @@ final class StreamsHeartbeats {
                 : MemberRefusals.fencedEpoch(beat.memberEpoch(), member.epoch());
     }
 
-    private void goOn(StreamsHeartbeat beat, Consumer<StreamsHeartbeatSeen> to, long now) {
+    private void serveExisting(StreamsHeartbeat beat, Consumer<StreamsHeartbeatSeen> to, long now) {
         StreamsMember known = Objects.requireNonNull(group.find(beat.memberId()), "a member goes on");
-        StreamsMember said = known.with(known.profile().with(beat));
-        hear(said, beat, now);
-        if (!said.equals(known)) port.keep(said);
+        StreamsMember updated = known.with(known.profile().with(beat));
+        hear(updated, beat, now);
+        if (!updated.equals(known)) port.keep(updated);
         if (beat.endsAll() && group.endedBy() == null) port.endAll(beat.memberId());
-        update(known, said, false, now);
-        if (mustSayAgain(said, beat)) port.answer(to, StreamsHeartbeatSeen.refused(StreamsRefusals.sayAgain()));
+        update(known, updated, false, now);
+        if (mustResendReport(updated, beat))
+            port.answer(to, StreamsHeartbeatSeen.refused(StreamsRefusals.resendReport()));
         else serve(beat, to, now);
     }
 
     /** Whether the member must repeat a task report that only the previous coordinator received. */
-    private boolean mustSayAgain(StreamsMember member, StreamsHeartbeat beat) {
+    private boolean mustResendReport(StreamsMember member, StreamsHeartbeat beat) {
         return !group.settled(member.id()) && reports.isUnknown(member.id()) && beat.heardRevision() >= member.toldIn();
     }
 
@@ -175,16 +176,16 @@ final class StreamsHeartbeats {
     private void serve(StreamsHeartbeat beat, Consumer<StreamsHeartbeatSeen> to, long now) {
         String id = beat.memberId();
         StreamsMember before = Objects.requireNonNull(group.find(id), "a member is served");
-        boolean obeys = reports.obeys(before);
-        if (obeys) members.obeys(before);
-        StreamsMember after = reconciliation.next(before, obeys);
+        boolean runsAssignment = reports.runsAssignment(before);
+        if (runsAssignment) members.clearAssignmentTimeout(before);
+        StreamsMember after = reconciliation.next(before, runsAssignment);
         if (!after.equals(before)) {
             port.keep(after);
             timeline.moved(before, after, now);
         }
         if (after.toldIn() != before.toldIn()) {
             reports.told(id);
-            members.mustObey(after, now);
+            members.startAssignmentTimeout(after, now);
         }
         StreamsHeartbeatSeen answer = answers.to(after, beat, now);
         liveness.expectHeartbeat(id, answer.heartbeatIntervalMillis());

@@ -48,7 +48,7 @@ final class StreamsMembers {
         timeline.recovered();
         targets.recovered(now);
         heardAll(now);
-        for (StreamsMember member : group.all()) if (!group.settled(member.id())) mustObey(member, now);
+        for (StreamsMember member : group.all()) if (!group.settled(member.id())) startAssignmentTimeout(member, now);
     }
 
     void heardAll(long now) {
@@ -57,11 +57,11 @@ final class StreamsMembers {
     }
 
     /** Gives the member its rebalance timeout to apply its assignment. */
-    void mustObey(StreamsMember member, long now) {
+    void startAssignmentTimeout(StreamsMember member, long now) {
         liveness.mustGiveUpBy(member.id(), now + member.profile().rebalanceTimeoutMillis());
     }
 
-    void obeys(StreamsMember member) {
+    void clearAssignmentTimeout(StreamsMember member) {
         liveness.hasGivenUp(member.id(), Set.of());
     }
 

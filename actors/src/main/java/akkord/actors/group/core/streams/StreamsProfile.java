@@ -49,7 +49,7 @@ public record StreamsProfile(
     }
 
     /** Whether both are equal in the fields that call for a new assignment. */
-    public boolean worksAs(StreamsProfile other) {
+    public boolean hasSameAssignmentInputs(StreamsProfile other) {
         return processId.equals(other.processId)
                 && Objects.equals(rackId, other.rackId)
                 && clientTags.equals(other.clientTags)

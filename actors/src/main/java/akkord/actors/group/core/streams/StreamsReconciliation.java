@@ -24,10 +24,10 @@ public final class StreamsReconciliation {
     /**
      * The member after one step; unchanged if there is nothing to do.
      *
-     * @param obeys whether it has reported exactly its assigned tasks
+     * @param runsAssignment whether it has reported exactly its assigned tasks
      */
-    public StreamsMember next(StreamsMember member, boolean obeys) {
-        if (!obeys) return member;
+    public StreamsMember next(StreamsMember member, boolean runsAssignment) {
+        if (!runsAssignment) return member;
         StreamsMember settled = member.leaving().isEmpty() ? member : member.settled();
         Tasks wanted = group.target().of(member.id());
         Tasks had = member.assigned();

@@ -31,9 +31,9 @@ final class StreamsRefusals {
     }
 
     /** This error makes the client send a full heartbeat. */
-    static Refusal sayAgain() {
+    static Refusal resendReport() {
         return new Refusal(
                 ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                "the group's coordinator has just moved, and is to be told what the member runs");
+                "the group's coordinator has just moved: send a full heartbeat with the member's tasks");
     }
 }

@@ -44,7 +44,7 @@ final class StreamsReports {
     }
 
     /** Whether the member has reported exactly its assigned tasks. */
-    boolean obeys(StreamsMember member) {
+    boolean runsAssignment(StreamsMember member) {
         Report report = reports.get(member.id());
         return report != null && member.assigned().equals(report.runs);
     }

@@ -7,20 +7,20 @@ package akkord.actors.share.core;
  * @param member the holder of the lock; empty if there is none
  * @param lockUntilMillis when the lock expires; 0 if there is none
  */
-record Stretch(long first, long last, Phase phase, int deliveries, String member, long lockUntilMillis) {
+record InFlightRange(long first, long last, Phase phase, int deliveries, String member, long lockUntilMillis) {
 
     private static final String NOBODY = "";
 
-    static Stretch available(long first, long last, int deliveries) {
-        return new Stretch(first, last, Phase.AVAILABLE, deliveries, NOBODY, 0);
+    static InFlightRange available(long first, long last, int deliveries) {
+        return new InFlightRange(first, last, Phase.AVAILABLE, deliveries, NOBODY, 0);
     }
 
-    static Stretch acquired(long first, long last, int deliveries, String member, long lockUntilMillis) {
-        return new Stretch(first, last, Phase.ACQUIRED, deliveries, member, lockUntilMillis);
+    static InFlightRange acquired(long first, long last, int deliveries, String member, long lockUntilMillis) {
+        return new InFlightRange(first, last, Phase.ACQUIRED, deliveries, member, lockUntilMillis);
     }
 
-    static Stretch of(StoredStretch stored) {
-        return new Stretch(stored.first(), stored.last(), stored.phase(), stored.deliveries(), NOBODY, 0);
+    static InFlightRange of(StoredStretch stored) {
+        return new InFlightRange(stored.first(), stored.last(), stored.phase(), stored.deliveries(), NOBODY, 0);
     }
 
     long count() {
@@ -31,12 +31,12 @@ record Stretch(long first, long last, Phase phase, int deliveries, String member
         return phase == Phase.ACQUIRED && member.equals(who);
     }
 
-    Stretch within(long from, long to) {
+    InFlightRange within(long from, long to) {
         if (first >= from && last <= to) return this;
-        return new Stretch(Math.max(first, from), Math.min(last, to), phase, deliveries, member, lockUntilMillis);
+        return new InFlightRange(Math.max(first, from), Math.min(last, to), phase, deliveries, member, lockUntilMillis);
     }
 
-    boolean isContinuedBy(Stretch next) {
+    boolean isContinuedBy(InFlightRange next) {
         return next.first == last + 1
                 && phase == next.phase
                 && deliveries == next.deliveries
@@ -44,21 +44,21 @@ record Stretch(long first, long last, Phase phase, int deliveries, String member
                 && member.equals(next.member);
     }
 
-    Stretch upTo(long newLast) {
-        return new Stretch(first, newLast, phase, deliveries, member, lockUntilMillis);
+    InFlightRange upTo(long newLast) {
+        return new InFlightRange(first, newLast, phase, deliveries, member, lockUntilMillis);
     }
 
     /** The same range with another lock expiry. */
-    Stretch lockedUntil(long millis) {
+    InFlightRange lockedUntil(long millis) {
         return acquired(first, last, deliveries, member, millis);
     }
 
     /** The range as available, without counting the current delivery. */
-    Stretch undelivered() {
+    InFlightRange undelivered() {
         return available(first, last, deliveries - 1);
     }
 
-    static Stretch of(HeldStretch held) {
+    static InFlightRange of(HeldStretch held) {
         return acquired(held.first(), held.last(), held.deliveries(), held.member(), held.lockUntilMillis());
     }
 
