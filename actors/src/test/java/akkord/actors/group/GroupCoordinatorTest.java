@@ -173,7 +173,8 @@ class GroupCoordinatorTest {
     @Test
     void aCoordinatorThatCannotReachTheJournalAcknowledgesNoMarker() {
         commit("", -1, 10);
-        journal.failNextNOps(1);
+        // only the group fails: its directory uses the same journal at the same time
+        journal.failNextNOpsCond((id, operation) -> id.equals("group|g"), 1);
         TestProbe<GroupReply.TransactionEnded> ended = kit.createTestProbe();
         group.tell(new GroupCommand.EndTransaction(new TransactionMarker(9, (short) 0, 0, true), ended.getRef()));
         assertThat(ended.receiveMessage(PATIENCE).why().code()).isEqualTo(ErrorCode.NOT_COORDINATOR);
