@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one request of a share group's members: one joins, is there or leaves, and hears what it is to read. Nobody gives
- * anything up before another one gets it, so that each heartbeat brings its sender to the target at once.
+ * Handles ShareGroupHeartbeat: a member joins, stays or leaves, and receives its assignment. Partitions need not be
+ * revoked first, so one heartbeat takes its sender to the target.
  */
 final class ShareHeartbeats {
 
@@ -51,7 +51,7 @@ final class ShareHeartbeats {
         if (why != null) out.answer(to, ConsumerHeartbeatSeen.refused(why));
         else if (beat.memberEpoch() < ShareHeartbeat.JOINS) leave(beat, to, now);
         else if (state.shares().find(beat.memberId()) == null) join(beat, to, now);
-        else goOn(beat, to, now);
+        else serveExisting(beat, to, now);
     }
 
     private @Nullable Refusal problem(ShareHeartbeat beat) {
@@ -77,12 +77,12 @@ final class ShareHeartbeats {
         serve(beat, to, now);
     }
 
-    private void goOn(ShareHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
+    private void serveExisting(ShareHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
         ShareMember known = Objects.requireNonNull(state.shares().find(beat.memberId()), "a member goes on");
-        ShareMember said = known.with(known.profile().with(beat));
-        if (!said.equals(known)) out.emit(new ShareMemberKept(said));
-        if (said.profile().wantsAs(known.profile())) targets.review(now);
-        else targets.renew(List.of("member " + ShareTimeline.name(said) + " subscribes to other topics"), now);
+        ShareMember updated = known.with(known.profile().with(beat));
+        if (!updated.equals(known)) out.emit(new ShareMemberKept(updated));
+        if (updated.profile().hasSameSubscription(known.profile())) targets.review(now);
+        else targets.renew(List.of("member " + ShareTimeline.name(updated) + " subscribes to other topics"), now);
         serve(beat, to, now);
     }
 
@@ -120,7 +120,7 @@ final class ShareHeartbeats {
         out.emit(new ShareMemberRemoved(member.id(), now));
     }
 
-    /** Those whose sessions have ended are members no more. */
+    /** Removes members whose session has expired. */
     void timePassed(long now) {
         List<String> reasons = new ArrayList<>();
         for (ShareMember member : state.shares().list()) {
@@ -134,7 +134,7 @@ final class ShareHeartbeats {
         timeline.endIfSettled(now);
     }
 
-    /** Nobody may come for long, while topics go. */
+    /** Checks for deleted topics, because there may be no heartbeat for a long time. */
     void sweep(long now) {
         targets.review(now);
     }

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transactional id. Each method takes the time, which must not go back, and gives what is to be done; the core has changed by
- * then. One thread at a time.
+ * The state machine of one transactional id. Each method updates the state and returns the effects to run. The time
+ * passed in must not decrease. Not thread-safe.
  */
 public final class TransactionCore {
 
@@ -31,7 +31,7 @@ public final class TransactionCore {
     private final TransactionLimits limits;
     private final TransactionOutbox out;
     private final Registration registration;
-    private final JoinedParticipants attendance = new JoinedParticipants();
+    private final JoinedParticipants participants = new JoinedParticipants();
     private final FreshProducerIds ids;
     private final MarkerDelivery markers;
     private final EndRules ending;
@@ -50,9 +50,9 @@ public final class TransactionCore {
         ids = new FreshProducerIds(out);
         TransactionRefusals refusals = new TransactionRefusals(transactionalId);
         registration = new Registration(transactionalId, out);
-        markers = new MarkerDelivery(transactionalId, out, attendance, limits.markers());
+        markers = new MarkerDelivery(transactionalId, out, participants, limits.markers());
         ending = new EndRules(out, refusals, ids, markers);
-        joining = new JoinRules(out, refusals, registration, attendance);
+        joining = new JoinRules(out, refusals, registration, participants);
         producers = new ProducerRules(transactionalId, out, refusals, limits, registration, ids, ending);
         waiting = new WaitingRequests(out, limits);
     }
@@ -61,26 +61,30 @@ public final class TransactionCore {
         out.load(snapshot);
     }
 
-    /** What the journal has, oldest first. */
+    /** Applies a persisted event, oldest first. */
     public void replay(TransactionEvent event) {
         out.replay(event);
     }
 
-    /** After the last event of the journal: what a former coordinator has begun goes on. */
+    /** Called after the last persisted event. Resumes the previous coordinator's transaction. */
     public List<TransactionEffect> recovered(long nowMillis) {
         leftOpen = out.state().number();
         aheadMillis = Math.max(0, out.state().startMillis() - nowMillis);
-        attendance.recovered(out.state());
+        participants.recovered(out.state());
         markers.begin(nowMillis);
         return out.drain();
     }
 
-    /** What survives; it changes no more. */
+    /** The persistent state, which is immutable. */
     public TransactionState state() {
         return out.state();
     }
 
-    /** What this core has had persisted is on record. @param beganMillis before it was written */
+    /**
+     * Reports that this core's events have been persisted.
+     *
+     * @param beganMillis when the write began
+     */
     public void written(long beganMillis) {
         out.written(beganMillis);
     }
@@ -135,17 +139,17 @@ public final class TransactionCore {
                 state.producer().epoch(),
                 state.timeoutMillis(),
                 state.startMillis(),
-                state.atRest() ? List.of() : attendance.partitions(),
-                state.atRest() ? List.of() : attendance.groups());
+                state.atRest() ? List.of() : participants.partitions(),
+                state.atRest() ? List.of() : participants.groups());
     }
 
     /**
-     * Some of those who were told how a transaction ends have answered.
+     * Handles participants' replies to an end marker.
      *
      * @param transaction its number
-     * @param partitions that have it on record
-     * @param groups that have it on record
-     * @param why others have not; null: they may answer yet
+     * @param partitions that have written the marker
+     * @param groups that have persisted the marker
+     * @param why the error of other participants; null if they may still reply
      */
     public List<TransactionEffect> markersAnswered(
             int transaction,
@@ -158,27 +162,27 @@ public final class TransactionCore {
         return out.drain();
     }
 
-    /** @param id null: there was none to be had */
+    /** @param id null if the request failed */
     public List<TransactionEffect> producerIdAnswered(@Nullable Long id, long nowMillis) {
         ids.answered(id);
         if (id != null) waiting.tryAgain(nowMillis);
         return out.drain();
     }
 
-    /** The directory has this on record. */
+    /** The directory has persisted this entry. */
     public List<TransactionEffect> announced(DirectoryEntry entry, long nowMillis) {
         registration.announced(entry, nowMillis);
         if (entry.saysInUse()) waiting.tryAgain(nowMillis);
         return out.drain();
     }
 
-    /** A node was lost, maybe with what it was asked: whoever has not answered is told again at once. */
+    /** Resends unacknowledged markers at once, because they may have been lost with the node. */
     public List<TransactionEffect> nodeLost(long nowMillis) {
         markers.send(nowMillis);
         return out.drain();
     }
 
-    /** Aborts what has taken too long, and does again what was not answered. */
+    /** Aborts a timed-out transaction, retries unanswered markers and announcements, and expires waiting requests. */
     public List<TransactionEffect> timePassed(long nowMillis) {
         if (nowMillis >= timeoutAtMillis()) timeOut(nowMillis);
         markers.timePassed(nowMillis);
@@ -215,30 +219,33 @@ public final class TransactionCore {
                 Math.min(registration.nextDeadlineMillis(), waiting.nextDeadlineMillis()));
     }
 
-    /** Nothing is asked of this core any more; the next one goes on where it was. */
+    /** Persists the deferred event for the next coordinator. The last call to this core. */
     public List<TransactionEffect> handOver() {
-        out.writePutOff();
+        out.writeDeferred();
         return out.drain();
     }
 
-    /** Whether nothing is open, so that nobody waits for anything. */
+    /** Whether no transaction is open or ending. */
     public boolean isAtRest() {
         return out.state().atRest();
     }
 
-    /** Nobody has asked for long: an id that nobody uses is forgotten, and what is left need not stay awake. */
+    /** Prepares an idle id for passivation, and deletes it if it has expired. */
     public List<TransactionEffect> rest(long nowMillis) {
         if (!mayRest()) return out.drain();
         TransactionState state = out.state();
         boolean isKnown = state.phase() != TransactionPhase.DEAD;
         if (isKnown && nowMillis >= expiresAtMillis()) out.emit(new Expired(nowMillis));
-        out.writePutOff();
+        out.writeDeferred();
         out.confirm(nowMillis);
         registration.rest(atRest(), nowMillis);
         return out.drain();
     }
 
-    /** Whether nothing would be lost, nor anybody kept waiting, if it slept. */
+    /**
+     * Whether the coordinator can passivate: no transaction or request is pending, and the directory has confirmed the
+     * id as idle.
+     */
     public boolean isResting() {
         return mayRest() && registration.isKnown(atRest());
     }

@@ -3,7 +3,7 @@ package akkord.actors.group.core.streams;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 
-/** Kafka's errors of streams groups, each with a sentence. */
+/** Kafka's errors of streams groups, each with a message. */
 final class StreamsRefusals {
 
     private StreamsRefusals() {}
@@ -30,10 +30,10 @@ final class StreamsRefusals {
                 "the group's members run another topology: stop all of them, and start them with the new one");
     }
 
-    /** A client repeats everything that it says when it is told so. */
-    static Refusal sayAgain() {
+    /** This error makes the client send a full heartbeat. */
+    static Refusal resendReport() {
         return new Refusal(
                 ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                "the group's coordinator has just moved, and is to be told what the member runs");
+                "the group's coordinator has just moved: send a full heartbeat with the member's tasks");
     }
 }
