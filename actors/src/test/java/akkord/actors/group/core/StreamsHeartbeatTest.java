@@ -289,6 +289,15 @@ class StreamsHeartbeatTest {
     }
 
     @Test
+    void aLeavingMemberCanRequestTheShutdown() {
+        bothWork();
+        a.endsAll = true;
+        a.leave();
+        b.beat();
+        assertThat(b.status()).contains(Kind.SHUTDOWN_APPLICATION);
+    }
+
+    @Test
     void anApplicationOfStaticMembersThatHasEndedCanBeStartedAgainAtOnce() {
         a.instance = "i";
         b.instance = "j";

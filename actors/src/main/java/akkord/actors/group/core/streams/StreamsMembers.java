@@ -82,6 +82,7 @@ final class StreamsMembers {
                     StreamsHeartbeatSeen.refused(why == null ? MemberRefusals.unknownMember(last.memberId()) : why));
             return;
         }
+        if (last.endsAll() && group.endedBy() == null) port.endAll(member.id());
         if (last.memberEpoch() == StreamsHeartbeat.LEAVES_FOR_NOW) leaveForNow(member, now);
         else {
             drop(member, now, now);
