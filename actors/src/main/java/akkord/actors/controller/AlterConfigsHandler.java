@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Changes settings of topics, of groups and, dynamically, of nodes. */
+/** Changes the settings of topics and groups, and the dynamic settings of nodes. */
 final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicResults> {
 
     /** Stands for all nodes. */
@@ -60,7 +60,10 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         return node == null ? null : Integer.toString(node);
     }
 
-    /** Of a dynamic setting of nodes that 0.1.0 does not know: such a node fails on metadata that has it. */
+    /**
+     * The feature required by a dynamic node setting that 0.1.0 does not know. A 0.1.0 node fails on metadata that
+     * contains such a setting.
+     */
     private static Optional<Feature> featureOf(String setting) {
         if (BrokerBalanceKeys.has(setting)) return Optional.of(Feature.BALANCE);
         if (setting.startsWith("group.streams.")) return Optional.of(Feature.STREAMS_GROUPS);
@@ -74,7 +77,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         });
     }
 
-    /** One request on its way. */
+    /** The changes collected for one request. */
     private final class Request {
         private final ControllerState state;
         private final Set<String> repeated;
@@ -84,6 +87,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         private final Map<String, Map<String, String>> topics = new HashMap<>();
         private final Map<Integer, Map<String, String>> nodes = new HashMap<>();
         private final Map<String, Map<String, String>> groups = new HashMap<>();
+        /** The groups of this request that had no settings before. */
+        private int newGroups;
 
         Request(ControllerState state, AlterConfigs command) {
             this.state = state;
@@ -120,7 +125,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (node != ALL_NODES && !state.nodes().containsKey(node))
                 throw refuse(ErrorCode.INVALID_REQUEST, "there is no node " + node);
             Map<String, String> present = state.nodeConfig().getOrDefault(node, Map.of());
-            Map<String, String> settings = nodeEdit.apply(present, keepingOrders(present, change));
+            Map<String, String> settings = nodeEdit.apply(present, keepingPauseAndDrain(present, change));
             refuseIfInvalid(BrokerConfigSchema.validateDynamic(settings));
             refuseIfInvalid(rules.settings().validateBounds(settings));
             if (node != ALL_NODES) refuseIfInvalid(BrokerBalanceKeys.validateForOneNode(settings.keySet()));
@@ -129,8 +134,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (!settings.equals(present)) nodes.put(node, settings);
         }
 
-        /** A tool that replaces all settings knows nothing of a pause or a drain, and must not end them. */
-        private static ConfigChange keepingOrders(Map<String, String> present, ConfigChange change) {
+        /** Keeps the balancer's pause and drain settings when a tool that does not know them replaces all settings. */
+        private static ConfigChange keepingPauseAndDrain(Map<String, String> present, ConfigChange change) {
             if (!change.replaceAll()) return change;
             List<ConfigOp> ops = new ArrayList<>(change.ops());
             for (String name : List.of(BalanceSettings.PAUSED, BalanceSettings.DRAINED))
@@ -140,7 +145,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             return new ConfigChange(null, change.node(), true, ops);
         }
 
-        /** A group may have settings before it is there. */
+        /** A group may have settings before it exists. */
         void alterGroup(ConfigChange change) {
             checkOnce(change);
             String group = GroupName.checked(String.valueOf(change.group()));
@@ -150,7 +155,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             refuseIfInvalid(GroupConfigSchema.validate(settings, rules.settings()));
             if (settings.equals(present)) return;
             int max = rules.limits().groupsWithSettingsMax();
-            if (present.isEmpty() && state.groupConfig().size() + groups.size() >= max)
+            if (present.isEmpty() && state.groupConfig().size() + newGroups++ >= max)
                 throw refuse(
                         ErrorCode.POLICY_VIOLATION,
                         max + " groups have settings of their own already (akkord.controller.groups-with-settings-max):"
@@ -167,7 +172,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
                 throw refuse(ErrorCode.INVALID_REQUEST, resource(change) + " is named more than once in the request");
         }
 
-        /** Deleting what is not known would succeed otherwise, and a slip go unnoticed. */
+        /** Refuses unknown names. Deleting a misspelled setting would otherwise succeed unnoticed. */
         private void checkNames(ConfigChange change) {
             Map<String, String> named = new HashMap<>();
             change.ops().stream()
@@ -180,11 +185,14 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         ConfigsChanged event() {
             return topics.isEmpty() && nodes.isEmpty() && groups.isEmpty()
                     ? null
-                    : new ConfigsChanged(Map.copyOf(topics), Map.copyOf(nodes), nobodyEligible(), Map.copyOf(groups));
+                    : new ConfigsChanged(Map.copyOf(topics), Map.copyOf(nodes), clearEligible(), Map.copyOf(groups));
         }
 
-        /** Once a leader may commit with fewer in sync, whoever left before that may come to lack something. */
-        private List<PartitionChanges> nobodyEligible() {
+        /**
+         * Clears the eligible leader replicas where {@code min.insync.replicas} is lowered, because the leader may now
+         * commit records that they lack.
+         */
+        private List<PartitionChanges> clearEligible() {
             Map<Integer, Map<String, String>> newNodeConfig = new HashMap<>(state.nodeConfig());
             newNodeConfig.putAll(nodes);
             DurabilityDefaults before = new DurabilityDefaults(state.nodes(), state.nodeConfig(), rules.settings());
@@ -198,14 +206,16 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
                     int former = before.minInSync(topic.config(), partition.replicas());
                     int enough = after.minInSync(config, partition.replicas());
                     if (enough >= former || !mayLackRecords(partition, enough)) continue;
-                    PartitionChange change = leadership.change(topic, partition).nobodyEligible();
+                    PartitionChange change = leadership.change(topic, partition).clearEligible();
                     changed.put(topic, number, change.result());
                 }
             }
             return changed.changes();
         }
 
-        /** Where nobody commits, those who are eligible lack nothing still, and may be the last who have it all. */
+        /**
+         * If the leader still cannot commit, the eligible replicas lack nothing, and may be the last complete copies.
+         */
         private static boolean mayLackRecords(PartitionImage partition, int minInSync) {
             int enough = partition.leastInSync(minInSync);
             boolean mayCommit =

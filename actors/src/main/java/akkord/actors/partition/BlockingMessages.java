@@ -9,28 +9,29 @@ import akkord.protocol.partition.PartitionCommand.AwaitRecords;
 import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import akkord.protocol.partition.PartitionCommand.FollowerFetched;
 import akkord.protocol.partition.PartitionCommand.ReplicaRecords;
+import akkord.protocol.partition.PartitionMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what may take long (opening, closing, cutting and deleting files, or forcing them) off the event loops that
- * {@link PartitionThreads} lets a replica run on: such a message waits until the replica has a thread that may block.
- * Slow messages stay in order among themselves; others may pass them, as if they had come sooner.
+ * Keeps slow file operations (open, close, truncate, delete, flush) off the event loops on which {@link
+ * PartitionThreads} runs a replica. A message that may block is deferred until the replica runs on a pool thread.
+ * Deferred messages keep their order; other messages may overtake them.
  */
 final class BlockingMessages {
 
     private final Replica replica;
-    private final Deque<Object> waiting = new ArrayDeque<>(0);
+    private final Deque<PartitionMessage> waiting = new ArrayDeque<>(0);
 
     BlockingMessages(Replica replica) {
         this.replica = replica;
     }
 
-    /** What is to be handled now; null: nothing yet. */
+    /** Returns the message to handle now, or null if there is none yet. */
     @Nullable
-    Object next(Object message) {
+    PartitionMessage next(PartitionMessage message) {
         if (message == OwnMessage.BlockingTurn.BLOCKING_TURN) return first();
         if (waiting.isEmpty() && !PartitionThreads.onEventLoop()) return message;
         if (!mayBlock(message)) return message;
@@ -42,13 +43,16 @@ final class BlockingMessages {
         return null;
     }
 
-    /** Told again and again on an event loop, until its turn is over and the next one is elsewhere. */
-    private @Nullable Object first() {
+    /**
+     * Takes the first deferred message. On an event loop it resends {@code BlockingTurn} instead, until the actor is
+     * scheduled on a pool thread.
+     */
+    private @Nullable PartitionMessage first() {
         if (PartitionThreads.onEventLoop()) {
             turn();
             return null;
         }
-        Object message = waiting.remove();
+        PartitionMessage message = waiting.remove();
         if (waiting.isEmpty()) PartitionThreads.blockingMessageHasThread();
         else turn();
         return message;
@@ -58,7 +62,7 @@ final class BlockingMessages {
         replica.actor.getSelf().tell(OwnMessage.BlockingTurn.BLOCKING_TURN);
     }
 
-    /** The replica ends: what waits has the answer of what was still in its mailbox. */
+    /** The actor has stopped: deferred messages are answered like those left in its mailbox. */
     void stopped() {
         if (waiting.isEmpty()) return;
         PartitionThreads.blockingMessageHasThread();
@@ -66,8 +70,8 @@ final class BlockingMessages {
         waiting.clear();
     }
 
-    /** What is not known to be quick counts as slow: a turn elsewhere costs little. */
-    private boolean mayBlock(Object message) {
+    /** A message counts as blocking unless it is known to be quick: switching threads costs little. */
+    private boolean mayBlock(PartitionMessage message) {
         ReplicaLog log = replica.log.get();
         if (log == null) return !(message instanceof Append);
         boolean writes = message == OwnMessage.WriteNow.WRITE_NOW

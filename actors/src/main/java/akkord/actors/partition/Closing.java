@@ -9,11 +9,12 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;
 import akkord.protocol.partition.PartitionCommand.Closed;
+import akkord.protocol.partition.PartitionMessage;
 
 /**
- * Last phase: the log is closed and nobody can find this replica any more, but some may have found it just
- * before. It refuses what they send for a little while, so that no one waits for an answer that cannot come,
- * then stops. Assigned again meanwhile, it opens again. Previous: any. Next: stopped, {@link Serving}.
+ * Last phase: the log is closed and the replica has left the registry. Callers may still hold a reference, so it
+ * refuses their requests for a short time and then stops. A new assignment in that time reopens it. Previous: any.
+ * Next: stopped, {@link Serving}.
  */
 final class Closing extends Phase {
 
@@ -24,7 +25,7 @@ final class Closing extends Phase {
     }
 
     /** Closes or deletes at once, answers, and lingers. */
-    static Behavior<Object> begin(ReplicaLifecycle lifecycle, Close close) {
+    static Behavior<PartitionMessage> begin(ReplicaLifecycle lifecycle, Close close) {
         Replica replica = lifecycle.replica;
         Closing closing = new Closing(lifecycle);
         if (!close.deleteFiles()) closeLog(replica);
@@ -44,7 +45,7 @@ final class Closing extends Phase {
         lifecycle.ended();
     }
 
-    /** Whoever waits only for the disk is answered, because closing flushes. */
+    /** Closing flushes the log, which acknowledges the appends that waited only for the disk. */
     private static void closeLog(Replica replica) {
         replica.view.deregister();
         ReplicaLog log = replica.log.get();
@@ -56,13 +57,13 @@ final class Closing extends Phase {
                 .noteHighWatermark(replica.partition, replica.state().highWatermarkToKeep());
     }
 
-    /** Nobody finds this replica from here on, and nobody waits in it. */
+    /** Removes the replica from the registry and refuses all waiting requests. */
     private static void leave(Replica replica) {
         replica.view.deregister();
         replica.stopServing(StorageRefusals.closed(replica.partition));
     }
 
-    /** Once: when whoever asked has heard of it, another replica may have a folder of that name. */
+    /** Deletes the files only once: after the response, a new replica may use a folder of the same name. */
     private void dismiss() {
         if (filesAreGone) return;
         filesAreGone = true;
@@ -72,24 +73,24 @@ final class Closing extends Phase {
     }
 
     @Override
-    Behavior<Object> onAssign(Assign assign) {
+    Behavior<PartitionMessage> onAssign(Assign assign) {
         return Opening.open(lifecycle, assign);
     }
 
     @Override
-    Behavior<Object> onClose(Close close) {
+    Behavior<PartitionMessage> onClose(Close close) {
         if (close.deleteFiles()) dismiss();
         Replies.send(close.replyTo(), Closed.CLOSED);
         return this;
     }
 
     @Override
-    Behavior<Object> onLingerOver() {
+    Behavior<PartitionMessage> onLingerOver() {
         return Behaviors.stopped();
     }
 
     @Override
-    Behavior<Object> onStopWithShard() {
+    Behavior<PartitionMessage> onStopWithShard() {
         return Behaviors.stopped();
     }
 

@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the logs of a node, leaders' and followers' alike: the dirtiest first, each by one thread. What it may take of the
- * disk and of memory is bounded, whatever the logs' size. Settings hold from the next pass on.
+ * Compacts a node's logs, of leaders and followers alike: the dirtiest first, each on one thread. Disk bandwidth and
+ * memory are bounded, whatever the size of the logs. Changed settings apply from the next pass.
  */
 public final class Compactor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
-    /** The heap is the partitions' and the clients' first. */
+    /** Compaction gets at most these fractions of the heap; partitions and clients need the rest. */
     private static final int KEYS_SHARE_OF_HEAP = 8;
 
     private static final int BATCH_SHARE_OF_HEAP = 16;
@@ -44,10 +44,12 @@ public final class Compactor implements AutoCloseable {
 
     private final Set<LogCompaction> underWay = new HashSet<>();
 
-    /** Logs that had trouble or nothing to do, and until when they are left alone, by {@link System#nanoTime}. */
-    private final Map<LogCompaction, Long> resting = new HashMap<>();
+    /**
+     * Logs whose last pass failed or had nothing to do, and the {@link System#nanoTime} until which they are skipped.
+     */
+    private final Map<LogCompaction, Long> backoffUntil = new HashMap<>();
 
-    /** Logs that cannot be compacted as they are. */
+    /** Logs in which compaction found damage. They are skipped until they are reopened. */
     private final Set<LogCompaction> damaged = new HashSet<>();
 
     private int threads;
@@ -77,7 +79,10 @@ public final class Compactor implements AutoCloseable {
         thread.start();
     }
 
-    /** The first thread is always there, and sees to it that there are as many as are asked for. */
+    /**
+     * Thread 0 runs until the compactor is closed. The last thread starts another or exits, to match {@code
+     * log.cleaner.threads}.
+     */
     private void run(int number) {
         while (true) {
             int wanted = settings().integer("log.cleaner.threads");
@@ -96,12 +101,12 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    /** Whatever is wrong with one log, or with the disk that it is on, the others are compacted as soon as that can be done. */
+    /** Like {@link #next}, but logs an exception, so that one bad log or disk does not end the thread. */
     private @Nullable Due look() {
         try {
             return next();
         } catch (RuntimeException unexpected) {
-            LOG.error("what is to be compacted could not be found out; it is tried again", unexpected);
+            LOG.error("could not select a log to compact; will retry", unexpected);
             return null;
         }
     }
@@ -115,15 +120,15 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    /** The log with the most to gain, and nobody else compacts it from here on. */
+    /** Returns the log that most needs compaction, and reserves it for the calling thread. */
     private synchronized @Nullable Due next() {
         Set<LogCompaction> open = new HashSet<>(context.logs().compacted());
-        resting.keySet().retainAll(open);
+        backoffUntil.keySet().retainAll(open);
         damaged.retainAll(open);
         Due most = null;
         for (LogCompaction log : open) {
             if (rate.isClosed()) return null;
-            if (underWay.contains(log) || damaged.contains(log) || isResting(log)) continue;
+            if (underWay.contains(log) || damaged.contains(log) || isBackingOff(log)) continue;
             Due due = due(log);
             if (due != null && (most == null || isBefore(due.cleanable(), most.cleanable()))) most = due;
         }
@@ -131,8 +136,8 @@ public final class Compactor implements AutoCloseable {
         return most;
     }
 
-    private boolean isResting(LogCompaction log) {
-        Long until = resting.get(log);
+    private boolean isBackingOff(LogCompaction log) {
+        Long until = backoffUntil.get(log);
         return until != null && until - System.nanoTime() > 0;
     }
 
@@ -151,11 +156,11 @@ public final class Compactor implements AutoCloseable {
             if (!log.progress().equals(handle.ownCompaction())) handle.tell(OwnMessage.Sweep.COMPACTION_PROGRESS);
             return log.isDue(cleanable, lastStableOffset, handle.compaction()) ? new Due(log, handle, cleanable) : null;
         } catch (IOException trouble) {
-            restFrom(log, trouble);
+            backOffAfter(log, trouble);
             return null;
         } catch (UncheckedIOException trouble) {
-            // as the names in a folder are read
-            restFrom(log, new IOException(trouble));
+            // Thrown while listing a folder.
+            backOffAfter(log, new IOException(trouble));
             return null;
         }
     }
@@ -164,7 +169,7 @@ public final class Compactor implements AutoCloseable {
         LogCompaction log = due.log();
         try {
             CompactionResult result = log.run(new Turns(due.handle(), allowed), budget());
-            if (result == null) restFor(log);
+            if (result == null) backOff(log);
             else
                 LOG.atDebug()
                         .addKeyValue("partition", log.partition())
@@ -176,13 +181,13 @@ public final class Compactor implements AutoCloseable {
         } catch (DamagedLogException damage) {
             leave(log, damage);
         } catch (IOException trouble) {
-            restFrom(log, trouble);
+            backOffAfter(log, trouble);
         } catch (RuntimeException unexpected) {
             LOG.atError()
                     .addKeyValue("partition", log.partition())
                     .setCause(unexpected)
                     .log("compaction has failed");
-            restFor(log);
+            backOff(log);
         } finally {
             synchronized (this) {
                 underWay.remove(log);
@@ -204,7 +209,7 @@ public final class Compactor implements AutoCloseable {
                 rate);
     }
 
-    /** For the people who run the cluster: it will not get better by itself. */
+    /** Stops compacting a damaged log and reports that to operators, since a retry would not help. */
     private synchronized void leave(LogCompaction log, DamagedLogException damage) {
         if (log.isClosed() || !damaged.add(log)) return;
         context.events()
@@ -219,21 +224,21 @@ public final class Compactor implements AutoCloseable {
                                 Integer.toString(log.partition().partition())));
     }
 
-    private void restFrom(LogCompaction log, IOException trouble) {
+    private void backOffAfter(LogCompaction log, IOException trouble) {
         if (!log.isClosed() && !rate.isClosed())
             LOG.atWarn()
                     .addKeyValue("partition", log.partition())
                     .setCause(trouble)
                     .log("a log could not be compacted; it is tried again");
-        restFor(log);
+        backOff(log);
     }
 
-    private synchronized void restFor(LogCompaction log) {
+    private synchronized void backOff(LogCompaction log) {
         long millis = settings().number("log.cleaner.backoff.ms");
-        resting.put(log, System.nanoTime() + millis * 1_000_000);
+        backoffUntil.put(log, System.nanoTime() + millis * 1_000_000);
     }
 
-    /** What is under way is given up soon; nothing of it is missed. */
+    /** Running passes are abandoned soon. No data is lost by that. */
     @Override
     public void close() {
         rate.close();
@@ -251,7 +256,7 @@ public final class Compactor implements AutoCloseable {
 
         @Override
         public <T> T inTurn(Step<T> step) throws IOException {
-            // a pass that was allowed a moment ago must not begin with what has been written since it no longer is
+            // If compaction is no longer allowed, the pass must not include records written since then.
             LogTurn<T> turn = new LogTurn<>(stable -> step.run(allowed.getAsBoolean() ? stable : 0));
             handle.tell(new OwnMessage.Background(turn));
             return turn.await();

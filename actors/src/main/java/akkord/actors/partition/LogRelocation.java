@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings an open log into another folder of its node while it is used. */
+/** Moves an open log to another folder of its node while it is in use. */
 final class LogRelocation {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRelocation.class);
@@ -31,13 +31,13 @@ final class LogRelocation {
     }
 
     /** @throws IOException the log cannot be used any more */
-    void goOn() throws IOException {
+    void continueMove() throws IOException {
         Path before = log.folder();
         Outcome outcome = log.moveOn();
         if (outcome instanceof Outcome.Failed failed) stays(failed.folder(), failed.why());
         if (!(outcome instanceof Outcome.Moved)) return;
         replica.publish();
-        // it was closed in between, and so flushed
+        // The move closed the log, which flushed it.
         replica.step(new ReplicaEvent.Flushed(log.flushedOffset()));
         replica.announce(
                 "log-moved",
@@ -46,7 +46,10 @@ final class LogRelocation {
     }
 
     private void stays(Path folder, IOException why) {
-        LOG.atWarn().addKeyValue("partition", replica.partition).setCause(why).log("a log stays where it is");
+        LOG.atWarn()
+                .addKeyValue("partition", replica.partition)
+                .setCause(why)
+                .log("could not move a log to another folder");
         replica.announce(
                 "log-not-moved",
                 replica.partition + " on node " + replica.context.nodeId() + " stays in " + log.folder()

@@ -2,7 +2,7 @@ package akkord.actors.partition;
 
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.append.JoiningProducers;
-import akkord.actors.partition.append.JoiningProducers.Question;
+import akkord.actors.partition.append.JoiningProducers.JoinRequest;
 import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.WrittenAppend;
@@ -20,6 +20,7 @@ import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import akkord.protocol.partition.PartitionCommand.TransactionEnded;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.partition.Reply;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionMarker;
@@ -33,9 +34,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How transactions begin and end in a partition that is led here. The first batch of each waits until its coordinator has said
- * that the partition is part of it, and so will be told of the end; what follows it asks nobody. Markers of the end are written
- * behind all that was collected.
+ * Begins and ends transactions on a partition's leader. A transaction's first batch waits until the coordinator
+ * confirms that the partition is part of it and will get its marker. Later batches need no confirmation. Markers are
+ * written after all queued appends.
  */
 final class PartitionTransactions {
 
@@ -49,7 +50,10 @@ final class PartitionTransactions {
         this.joining = replica.unwritten.joining;
     }
 
-    /** Whether an admitted append has to wait for a coordinator. One of an epoch that is over is refused without asking. */
+    /**
+     * Whether an admitted append must wait for the coordinator. An append with an old producer epoch does not: it is
+     * refused later.
+     */
     boolean isToJoin(PendingAppend append) {
         if (!append.isInTransaction()) return false;
         if (joining.isBehind(append)) return true;
@@ -60,13 +64,13 @@ final class PartitionTransactions {
 
     void join(PendingAppend append) {
         TransactionalProducer transactional = append.transactional();
-        if (transactional == null) throw new IllegalStateException("nobody can be asked without a transactional id");
+        if (transactional == null) throw new IllegalStateException("a transactional append has no transactional id");
         if (joining.isFull()) {
             refuse(List.of(append), tooManyWaiting());
             return;
         }
-        Question question = joining.add(append, transactional);
-        if (question != null) ask(question);
+        JoinRequest join = joining.add(append, transactional);
+        if (join != null) ask(join);
     }
 
     private Refusal tooManyWaiting() {
@@ -76,35 +80,37 @@ final class PartitionTransactions {
                         + " wait for the coordinators of their transactions; try again");
     }
 
-    private void ask(Question question) {
+    private void ask(JoinRequest join) {
         TopicIdPartition here = new TopicIdPartition(replica.assignment.topicId(), replica.partition.partition());
         TransactionRequest.AddPartitions request = new TransactionRequest.AddPartitions(
-                question.producerId(),
-                question.epoch(),
+                join.producerId(),
+                join.epoch(),
                 List.of(here),
-                !question.transactional().joins());
-        ActorRef<Object> self = replica.actor.getSelf();
+                !join.transactional().joins());
+        ActorRef<PartitionMessage> self = replica.actor.getSelf();
         replica.context
                 .transactions()
                 .get()
                 .<Joined>ask(
-                        question.transactional().transactionalId(),
+                        join.transactional().transactionalId(),
                         replyTo -> new TransactionCommand.AddPartitions(request, replyTo))
-                .whenComplete((joined, failure) -> self.tell(answer(question, joined, failure)));
+                .whenComplete((joined, failure) -> self.tell(answer(join, joined, failure)));
     }
 
-    private static OwnMessage answer(Question question, @Nullable Joined joined, @Nullable Throwable failure) {
-        if (joined != null) return new OwnMessage.Joined(question, joined.transaction(), joined.why());
+    private static OwnMessage answer(JoinRequest join, @Nullable Joined joined, @Nullable Throwable failure) {
+        if (joined != null) return new OwnMessage.Joined(join, joined.transaction(), joined.why());
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         Refusal why = cause instanceof RefusedException refused
                 ? refused.refusal()
                 : new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the coordinator could not be asked: " + cause);
-        return new OwnMessage.Joined(question, -1, why);
+        return new OwnMessage.Joined(join, -1, why);
     }
 
-    /** Those that have waited for this and may be written now; the others are refused. */
+    /**
+     * Returns the appends that waited for this response. If the response is an error, refuses them and returns none.
+     */
     List<PendingAppend> joined(OwnMessage.Joined answer) {
-        List<PendingAppend> waited = joining.answered(answer.question());
+        List<PendingAppend> waited = joining.answered(answer.join());
         Refusal why = answer.why();
         if (why == null) {
             for (PendingAppend append : waited) append.joined(answer.transaction());
@@ -115,24 +121,25 @@ final class PartitionTransactions {
     }
 
     /**
-     * Ends what the same producer has open here in an earlier epoch, if it has. Its coordinator lets it begin another transaction
-     * only when each partition has the marker of the latest; so this one has lost it, because all replicas lost power, or one leads
-     * that was not in sync. Nobody knows any more how it ended, and more of it may be lost: it is aborted, for otherwise neither
-     * this producer nor readers of committed records would ever go on.
+     * Returns an abort for a transaction that the producer still has open here from an earlier epoch, or null if there
+     * is none. The coordinator begins a new transaction only after every partition has the previous marker. So this
+     * partition has lost the marker: all replicas lost power, or the leader was not in sync. The outcome is unknown and
+     * records may be missing too. Without the abort, the producer and {@code read_committed} consumers would be blocked
+     * forever.
      */
     @Nullable
     EndTransaction lostEnd(OwnMessage.Joined answer) {
-        Question question = answer.question();
-        ProducerEntry known = log.producers().find(question.producerId());
-        if (known == null || !known.isInTransaction() || known.epoch() >= question.epoch()) return null;
+        JoinRequest join = answer.join();
+        ProducerEntry known = log.producers().find(join.producerId());
+        if (known == null || !known.isInTransaction() || known.epoch() >= join.epoch()) return null;
         TransactionMarker marker = new TransactionMarker(
-                question.producerId(), question.epoch(), TransactionNumber.previous(answer.transaction()), false);
+                join.producerId(), join.epoch(), TransactionNumber.previous(answer.transaction()), false);
         return new EndTransaction(marker, Long.MAX_VALUE, ended -> {
             if (ended.why() == null)
                 replica.announce(
                         "transaction-end-lost",
                         replica.partition + " has lost how a transaction of transactional id "
-                                + question.transactional().transactionalId() + " ended: its records from offset "
+                                + join.transactional().transactionalId() + " ended: its records from offset "
                                 + known.transactionFirstOffset() + " on are aborted here");
         });
     }
@@ -144,11 +151,11 @@ final class PartitionTransactions {
         }
     }
 
-    /** @param writer to write the marker with */
+    /** Writes the transaction's marker, or refuses the request. */
     void end(EndTransaction end, AppendWriter writer) throws DamagedLogException {
         Ending ending = new Ending(end.replyTo());
         try {
-            // however many appends wait: whoever has begun can end
+            // The limit on waiting appends does not apply to markers: an open transaction must be able to end.
             Refusal why = replica.core().refusals().ofAppend(Acks.ALL, false);
             if (why != null) {
                 ending.refuse(why);
@@ -185,7 +192,7 @@ final class PartitionTransactions {
         return new WrittenAppend(offset, offset + 1, bytes, -1, Acks.ALL, end.deadlineMillis(), ending);
     }
 
-    /** Whoever ends a transaction is answered once, as a producer that waits for all replicas. */
+    /** Answers {@code EndTransaction} exactly once. The marker is acknowledged like an append with acks=all. */
     private static final class Ending implements Reply<AppendResult> {
 
         private final Reply<TransactionEnded> replyTo;

@@ -42,11 +42,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The controller in its journal: has {@link ControllerCore} decide, then tells the nodes, the cluster log and the one who asked, in
- * this order, so that whoever was answered finds the change on its way to every node.
+ * The event-sourced controller. It lets {@link ControllerCore} decide and persists the events. Then it notifies the
+ * nodes, the cluster log and the requester, in this order, so that a change is on its way to every node before the
+ * response is sent.
  *
- * <p>Harmless in duplicate: a second one's first write is refused by the journal, whose sequence numbers it does
- * not know, and it stops before it has told anyone anything.
+ * <p>A second instance is harmless: the journal refuses its first write because of the sequence number, and it stops
+ * before it has sent anything.
  */
 public final class Controller implements Decider<ControllerEvent, ControllerState> {
 
@@ -72,7 +73,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
         this.core = new ControllerCore(new ControllerRules(
                 nodeId, context.settings(), ControllerLimits.from(config), TopicId::random, random::nextLong));
         core.table().forEach(row -> rows.put(row.kind(), row));
-        rebalanceByAndBy(self, context);
+        schedulePreferredElections(self, context);
     }
 
     /** Forms the cluster, with a random id, at the first command of its life. Stops when the journal refuses a write. */
@@ -81,7 +82,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
             Config config = actor.getSystem().settings().config().getConfig("akkord.controller");
             Gatherer.Bounds bounds = new Gatherer.Bounds(
                     config.getInt("commands-waiting-max"), config.getInt("commands-per-write-max"), Duration.ZERO);
-            // whoever asks for more than can wait, or of one that stops, asks again
+            // Commands are dropped when the queue is full or the controller stops; their senders retry.
             return Journaled.create(
                     PERSISTENCE_ID,
                     config.getInt("snapshot-every"),
@@ -92,8 +93,8 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
         });
     }
 
-    /** Leadership returns to the preferred replicas by itself. */
-    private static void rebalanceByAndBy(Self self, ControllerContext context) {
+    /** Periodically returns leadership to the preferred replicas, if that is enabled. */
+    private static void schedulePreferredElections(Self self, ControllerContext context) {
         if (!context.settings().flag("auto.leader.rebalance.enable")) return;
         Duration interval = Duration.ofSeconds(context.settings().number("leader.imbalance.check.interval.seconds"));
         self.repeat(new ElectLeaders(List.of(), false, self.actor().getSystem().ignoreRef()), interval);
@@ -117,40 +118,43 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
     @Override
     @SuppressWarnings("ReferenceEquality") // the same message, not an equal one
     public DecidedWrite<ControllerEvent> decide(ControllerState state, List<?> messages) {
-        Together together = new Together(state);
-        beginIfNeeded(state).forEach(together::add);
+        CommandBatch batch = new CommandBatch(state);
+        beginIfNeeded(state).forEach(batch::add);
         Map<Integer, Subscribe> latest = new HashMap<>();
         for (Object command : messages)
             if (command instanceof Subscribe subscribe) latest.put(subscribe.nodeId(), subscribe);
         for (Object command : messages) {
-            // who has asked again while the whole image was on its way is sent it once
+            // A node with several pending subscriptions gets the whole image only once.
             boolean isRepeated = command instanceof Subscribe subscribe && latest.get(subscribe.nodeId()) != subscribe;
-            if (!isRepeated) decide((ControllerCommand) command, together);
+            if (!isRepeated) decide((ControllerCommand) command, batch);
         }
-        return new DecidedWrite<>(together.parts(), together::tell, false);
+        return new DecidedWrite<>(batch.parts(), batch::tell, false);
     }
 
-    private void decide(ControllerCommand command, Together together) {
+    private void decide(ControllerCommand command, CommandBatch batch) {
         if (command instanceof Subscribe subscribe) {
-            ControllerState state = together.state;
-            together.toTell.add(() -> subscribe(subscribe, state));
+            ControllerState state = batch.state;
+            batch.notifications.add(() -> subscribe(subscribe, state));
             return;
         }
         Row<?, ?> row = rows.get(command.getClass());
-        if (row == null) throw new IllegalStateException("nobody decides " + command);
-        decide(row, command, together);
+        if (row == null) throw new IllegalStateException("no handler for " + command);
+        decide(row, command, batch);
     }
 
-    private static <C extends Question<R>, R> void decide(Row<C, R> row, ControllerCommand any, Together together) {
+    private static <C extends Question<R>, R> void decide(Row<C, R> row, ControllerCommand any, CommandBatch batch) {
         C command = row.kind().cast(any);
-        Decision<R> decision = row.handler().decide(together.state, command);
-        int parts = decision.event() == null ? 1 : together.add(decision.event());
+        Decision<R> decision = row.handler().decide(batch.state, command);
+        int parts = decision.event() == null ? 1 : batch.add(decision.event());
         ActorRef<R> replyTo = command.replyTo();
         R reply = shownLater(decision.reply(), parts - 1);
-        together.toTell.add(() -> replyTo.tell(reply));
+        batch.notifications.add(() -> replyTo.tell(reply));
     }
 
-    /** The answer names the version of the image that shows all of it, which grows with each part of the event. */
+    /**
+     * A response carries the image version that shows the whole change, and each part of a split event raises that
+     * version.
+     */
     @SuppressWarnings("unchecked")
     private static <R> R shownLater(R reply, int versions) {
         return versions > 0 && reply instanceof TopicResults results
@@ -158,24 +162,26 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
                 : reply;
     }
 
-    /** What is decided of several commands before any of it is persisted, and what is to be told after that, in order. */
-    private final class Together {
+    /**
+     * The events of several commands that are persisted together, and the notifications to send afterwards, in order.
+     */
+    private final class CommandBatch {
         private final List<ControllerEvent> events = new ArrayList<>();
-        private final List<Runnable> toTell = new ArrayList<>();
+        private final List<Runnable> notifications = new ArrayList<>();
         private ControllerState state;
 
-        Together(ControllerState state) {
+        CommandBatch(ControllerState state) {
             this.state = state;
         }
 
-        /** How many parts it has become. */
+        /** Returns the number of parts into which the event was split. */
         int add(ControllerEvent event) {
             List<ControllerEvent> parts = EventParts.cut(event, EventParts.BYTES_MAX);
             parts.forEach(this::addPart);
             return parts.size();
         }
 
-        /** Each holds one large event, or many small ones. */
+        /** Groups the events into journal writes, each with one large event or many small ones. */
         List<List<ControllerEvent>> parts() {
             return EventParts.cut(events, EventParts::bytes, EventParts.BYTES_MAX);
         }
@@ -185,11 +191,11 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
             ControllerState after = event.applyTo(before);
             state = after;
             events.add(event);
-            toTell.add(() -> publish(event, before, after));
+            notifications.add(() -> publish(event, before, after));
         }
 
         void tell() {
-            toTell.forEach(Runnable::run);
+            notifications.forEach(Runnable::run);
         }
     }
 

@@ -24,12 +24,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one request of the consumer protocol: a member joins, says what it wants and reads, and hears what it may read.
- * Every heartbeat brings its sender, and nobody else, one step nearer to its target.
+ * Handles ConsumerGroupHeartbeat: a member joins, reports its subscription and owned partitions, and receives its
+ * assignment. Each heartbeat moves only its sender one step towards its target assignment.
  */
 final class ConsumerHeartbeats {
 
-    private static final int UNSAID = -1;
+    private static final int UNSET = -1;
 
     private final GroupState state;
     private final Supplier<ConsumerLimits> limits;
@@ -66,7 +66,7 @@ final class ConsumerHeartbeats {
         if (why != null) out.answer(to, ConsumerHeartbeatSeen.refused(why));
         else if (beat.memberEpoch() < ConsumerHeartbeat.JOINS) members.leave(beat, to, now);
         else if (beat.memberEpoch() == ConsumerHeartbeat.JOINS) join(beat, to, now);
-        else goOn(beat, to, now);
+        else serveExisting(beat, to, now);
     }
 
     private @Nullable Refusal problem(ConsumerHeartbeat beat) {
@@ -84,7 +84,7 @@ final class ConsumerHeartbeats {
         return state.consumers().isEmpty() && state.phase() != GroupPhase.EMPTY;
     }
 
-    /** One that knows an epoch has been a member before the others were by themselves: it joins again. */
+    /** A sender with a member epoch was a member before the group was downgraded, and must rejoin. */
     private @Nullable Refusal migrationProblem(ConsumerHeartbeat beat) {
         if (state.roster().isEmpty()) return GroupRefusals.notYetEmpty();
         Refusal why = migration.upgradeProblem();
@@ -109,7 +109,7 @@ final class ConsumerHeartbeats {
             out.answer(to, ConsumerHeartbeatSeen.refused(GroupRefusals.mayBeLate()));
         } else if (known.id().equals(beat.memberId())) {
             hear(beat, now);
-            update(known, known.with(known.profile().with(beat)).speaking(null), now);
+            update(known, known.with(known.profile().with(beat)).withClassic(null), now);
             serve(beat, true, to, now);
         } else if (known.away() || known.classic() != null) replace(known, beat, to, now);
         else out.answer(to, ConsumerHeartbeatSeen.refused(MemberRefusals.unreleased(beat.instanceId())));
@@ -124,7 +124,7 @@ final class ConsumerHeartbeats {
         serve(beat, true, to, now);
     }
 
-    /** Another process of a static member: it goes on with what the former one had, and nobody else notices. */
+    /** A new process of a static member takes over the assignment of the old one, without a rebalance. */
     private void replace(ConsumerMember former, ConsumerHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
         ConsumerMember by = former.replacedBy(beat.memberId());
         liveness.forget(former.id());
@@ -135,7 +135,7 @@ final class ConsumerHeartbeats {
         serve(beat, true, to, now);
     }
 
-    private void goOn(ConsumerHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
+    private void serveExisting(ConsumerHeartbeat beat, Consumer<ConsumerHeartbeatSeen> to, long now) {
         Refusal why = members.identityProblem(beat.memberId(), beat.instanceId());
         ConsumerMember member = state.consumers().find(beat.memberId());
         if (why == null && member != null && member.classic() != null) why = GroupRefusals.classic(member.id());
@@ -150,15 +150,18 @@ final class ConsumerHeartbeats {
             return;
         }
         hear(beat, now);
-        liveness.goesOn(member.id());
+        liveness.continuesInEpoch(member.id());
         update(member, member.with(member.profile().with(beat)), now);
-        serve(beat, saysAll(beat) || beat.memberEpoch() != member.epoch(), to, now);
+        serve(beat, isFullRequest(beat) || beat.memberEpoch() != member.epoch(), to, now);
     }
 
-    /** Whoever has not heard the last answer may repeat itself, if it has not got more meanwhile than it may have. */
+    /**
+     * A member that missed the last response may send its previous epoch, if it owns only partitions that are still
+     * assigned to it.
+     */
     private static @Nullable Refusal epochProblem(ConsumerMember member, ConsumerHeartbeat beat) {
         if (beat.memberEpoch() == member.epoch()) return null;
-        // what arrives of a process after its farewell does not bring it back
+        // a late heartbeat of a process that has left must not bring the member back
         boolean missedOne = !member.away()
                 && beat.memberEpoch() == member.previousEpoch()
                 && beat.owned() != null
@@ -166,9 +169,11 @@ final class ConsumerHeartbeats {
         return missedOne ? null : MemberRefusals.fencedEpoch(beat.memberEpoch(), member.epoch());
     }
 
-    /** It repeats everything, since it does not know what has arrived. */
-    private static boolean saysAll(ConsumerHeartbeat beat) {
-        return beat.rebalanceTimeoutMillis() != UNSAID
+    /**
+     * Whether the request is a full one, which a client sends when it does not know what the coordinator has received.
+     */
+    private static boolean isFullRequest(ConsumerHeartbeat beat) {
+        return beat.rebalanceTimeoutMillis() != UNSET
                 && (beat.topics() != null || beat.regex() != null)
                 && beat.owned() != null;
     }
@@ -176,8 +181,9 @@ final class ConsumerHeartbeats {
     private Reconciliation.Report report(ConsumerHeartbeat beat) {
         String id = beat.memberId();
         if (beat.memberEpoch() == ConsumerHeartbeat.JOINS) return Reconciliation.Report.allThereIs(Set.of());
-        // Kafka's client says once what it reads when it has done as it was told, and is silent while it is about it
-        boolean heard = !saysAll(beat);
+        // Kafka's client reports its owned partitions once, after it has applied an assignment, and omits them until
+        // then
+        boolean heard = !isFullRequest(beat);
         boolean speaks = beat.owned() != null;
         return new Reconciliation.Report(
                 liveness.reads(id),
@@ -188,19 +194,23 @@ final class ConsumerHeartbeats {
     }
 
     private void hear(ConsumerHeartbeat beat, long now) {
-        // whatever it has read before, it reads nothing now
+        // a joining member owns no partitions
         if (beat.memberEpoch() == ConsumerHeartbeat.JOINS) liveness.forget(beat.memberId());
         liveness.heard(beat.memberId(), now, limits.get().sessionTimeoutMillis());
         if (beat.owned() != null) liveness.reads(beat.memberId(), TopicIdPartitions.each(beat.owned()));
     }
 
-    private void update(ConsumerMember known, ConsumerMember said, long now) {
-        if (!said.equals(known)) out.emit(new ConsumerMemberKept(said));
-        if (said.profile().wantsAs(known.profile())) targets.review(now);
-        else targets.renew(List.of("member " + ConsumerTimeline.name(said) + " subscribes to other topics"), now);
+    private void update(ConsumerMember known, ConsumerMember updated, long now) {
+        if (!updated.equals(known)) out.emit(new ConsumerMemberKept(updated));
+        if (updated.profile().hasSameSubscription(known.profile())) targets.review(now);
+        else targets.renew(List.of("member " + ConsumerTimeline.name(updated) + " subscribes to other topics"), now);
     }
 
-    /** One step, and the answer. @param tellAll whether it must hear what it has even if nothing has changed */
+    /**
+     * Makes one reconciliation step and sends the response.
+     *
+     * @param tellAll whether to send the assignment even if it is unchanged
+     */
     private void serve(ConsumerHeartbeat beat, boolean tellAll, Consumer<ConsumerHeartbeatSeen> to, long now) {
         String id = beat.memberId();
         ConsumerMember before = Objects.requireNonNull(state.consumers().find(id), "a member is served");
@@ -222,7 +232,7 @@ final class ConsumerHeartbeats {
         timeline.endIfSettled(now);
     }
 
-    /** What it is to give up has its time; what it has given up has not. */
+    /** Starts the timeout for pending revocations and clears it for completed ones. */
     private void time(ConsumerMember before, ConsumerMember after, long now) {
         Set<TopicIdPartition> givenUp = TopicIdPartitions.each(before.revoking());
         givenUp.removeAll(TopicIdPartitions.each(after.revoking()));

@@ -9,21 +9,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become of the offsets a group was given, from the first that is not done with to the last it was given: each
- * of them is in one stretch, and neighbours that have come equally far are one stretch.
+ * The state of the offsets from the first unfinished one to the last delivered one. Each offset is in one range, and
+ * adjacent ranges with the same state are merged.
  */
 final class InFlight {
 
-    private final NavigableMap<Long, Stretch> stretches = new TreeMap<>();
+    private final NavigableMap<Long, InFlightRange> stretches = new TreeMap<>();
     private long start;
     private long end;
-    /** Below it nothing is available. */
+    /** No offset below this one is available. */
     private long availableFrom;
 
     /** How many offsets from the start to the end are archived. */
     private long archived;
 
-    /** Begins anew. */
+    /** Discards all ranges and restarts at {@code startOffset}. */
     void clear(long startOffset) {
         remove(stretches);
         start = startOffset;
@@ -31,12 +31,12 @@ final class InFlight {
         availableFrom = startOffset;
     }
 
-    /** All before is done with. */
+    /** The start offset. All earlier offsets are finished. */
     long start() {
         return start;
     }
 
-    /** The first offset nobody was given. */
+    /** The first offset that was never delivered. */
     long end() {
         return end;
     }
@@ -49,24 +49,25 @@ final class InFlight {
         return end - start - archived;
     }
 
-    private void remove(Map<Long, Stretch> some) {
-        for (Stretch each : some.values()) archived -= archived(each);
+    private void remove(Map<Long, InFlightRange> some) {
+        for (InFlightRange each : some.values()) archived -= archived(each);
         some.clear();
     }
 
-    private static long archived(Stretch stretch) {
-        return stretch.phase() == Phase.ARCHIVED ? stretch.count() : 0;
+    private static long archived(InFlightRange range) {
+        return range.phase() == Phase.ARCHIVED ? range.count() : 0;
     }
 
-    Collection<Stretch> all() {
+    Collection<InFlightRange> all() {
         return stretches.values();
     }
 
     /** In the order of the offsets, cut to {@code first} and {@code last}. */
-    List<Stretch> over(long first, long last) {
-        List<Stretch> over = new ArrayList<>();
+    List<InFlightRange> over(long first, long last) {
+        List<InFlightRange> over = new ArrayList<>();
         Long from = stretches.floorKey(first);
-        for (Stretch each : stretches.tailMap(from == null ? first : from, true).values()) {
+        for (InFlightRange each :
+                stretches.tailMap(from == null ? first : from, true).values()) {
             if (each.first() > last) break;
             if (each.last() >= first) over.add(each.within(first, last));
         }
@@ -74,9 +75,10 @@ final class InFlight {
     }
 
     @Nullable
-    Stretch firstAvailable() {
+    InFlightRange firstAvailable() {
         Long from = stretches.floorKey(availableFrom);
-        for (Stretch each : stretches.tailMap(from == null ? start : from, true).values()) {
+        for (InFlightRange each :
+                stretches.tailMap(from == null ? start : from, true).values()) {
             availableFrom = each.first();
             if (each.phase() == Phase.AVAILABLE) return each;
         }
@@ -84,11 +86,11 @@ final class InFlight {
         return null;
     }
 
-    /** These offsets have come so far. Offsets before them that nobody was given become available. */
-    void put(Stretch stretch) {
-        if (stretch.last() < start) return;
-        if (stretch.first() > end) put(Stretch.available(end, stretch.first() - 1, 0));
-        Stretch part = stretch.within(start, stretch.last());
+    /** Sets the state of a range. Earlier offsets that were never delivered become available. */
+    void put(InFlightRange range) {
+        if (range.last() < start) return;
+        if (range.first() > end) put(InFlightRange.available(end, range.first() - 1, 0));
+        InFlightRange part = range.within(start, range.last());
         cut(part.first());
         cut(part.last() + 1);
         remove(stretches.subMap(part.first(), true, part.last(), true));
@@ -98,12 +100,12 @@ final class InFlight {
         join(part);
     }
 
-    private void join(Stretch part) {
-        Stretch joined = part;
-        Map.Entry<Long, Stretch> before = stretches.lowerEntry(part.first());
+    private void join(InFlightRange part) {
+        InFlightRange joined = part;
+        Map.Entry<Long, InFlightRange> before = stretches.lowerEntry(part.first());
         if (before != null && before.getValue().isContinuedBy(part))
             joined = before.getValue().upTo(part.last());
-        Stretch after = stretches.get(part.last() + 1);
+        InFlightRange after = stretches.get(part.last() + 1);
         if (after != null && joined.isContinuedBy(after)) {
             stretches.remove(after.first());
             joined = joined.upTo(after.last());
@@ -112,14 +114,14 @@ final class InFlight {
     }
 
     private void cut(long at) {
-        Map.Entry<Long, Stretch> around = stretches.lowerEntry(at);
+        Map.Entry<Long, InFlightRange> around = stretches.lowerEntry(at);
         if (around == null || around.getValue().last() < at) return;
-        Stretch whole = around.getValue();
+        InFlightRange whole = around.getValue();
         stretches.put(whole.first(), whole.upTo(at - 1));
         stretches.put(at, whole.within(at, whole.last()));
     }
 
-    /** What was before is done with, whoever has it. */
+    /** Drops all earlier offsets, even acquired ones. */
     void startAt(long offset) {
         if (offset <= start) return;
         cut(offset);
@@ -128,9 +130,9 @@ final class InFlight {
         end = Math.max(end, offset);
     }
 
-    /** The start moves on past what is done with. */
-    void moveOn() {
-        Map.Entry<Long, Stretch> first = stretches.firstEntry();
+    /** Advances the start offset past acknowledged and archived offsets. */
+    void advanceStart() {
+        Map.Entry<Long, InFlightRange> first = stretches.firstEntry();
         while (first != null && first.getValue().phase().isDone()) {
             stretches.remove(first.getKey());
             archived -= archived(first.getValue());

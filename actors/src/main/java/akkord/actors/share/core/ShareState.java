@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A share-partition as it is. What survives is changed by events only; who has which offsets also by what does not. */
+/** The state of a share-partition. Only events change the persistent part; locks also change without events. */
 final class ShareState {
 
     private final InFlight inFlight = new InFlight();
     private final LettersDue letters = new LettersDue();
     private boolean begun;
-    /** In which members were given what they have. */
+    /** The leader epoch in which the current locks were acquired. */
     private int leaderEpoch;
-    /** What the last event says that members have; null: it says something else. */
+    /** The last event if it is a {@link Held}; otherwise null. */
     private @Nullable Held handedOver;
 
     void apply(ShareEvent event) {
@@ -27,14 +27,14 @@ final class ShareState {
         if (event instanceof Begun at) begin(at.startOffset());
         else if (event instanceof StartMoved to) {
             inFlight.startAt(to.startOffset());
-            inFlight.moveOn();
+            inFlight.advanceStart();
         } else if (event instanceof Changed changed) {
-            changed.stretches().forEach(each -> inFlight.put(Stretch.of(each)));
-            inFlight.moveOn();
+            changed.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
+            inFlight.advanceStart();
             letters.add(changed.letters());
         } else if (event instanceof Held held) {
             leaderEpoch = held.leaderEpoch();
-            held.stretches().forEach(each -> inFlight.put(Stretch.of(each)));
+            held.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
         } else if (event instanceof LettersDone done) letters.done(done.count());
         else if (event instanceof Forgotten) forget();
     }
@@ -43,21 +43,21 @@ final class ShareState {
         return leaderEpoch;
     }
 
-    /** What members have nobody has there. */
+    /** A new leader epoch releases all locks. */
     void beginEpoch(int newLeaderEpoch) {
         leaderEpoch = newLeaderEpoch;
-        loseHolds();
+        dropLocks();
     }
 
-    /** What members have, in the order of the offsets. */
-    List<Stretch> held() {
+    /** The acquired ranges, in offset order. */
+    List<InFlightRange> held() {
         return inFlight.all().stream()
                 .filter(each -> each.phase() == Phase.ACQUIRED)
                 .toList();
     }
 
-    /** Nobody has anything, as after a failure: the deliveries do not count. */
-    void loseHolds() {
+    /** Releases all locks without counting the deliveries, as after a crash. */
+    void dropLocks() {
         held().forEach(each -> inFlight.put(each.undelivered()));
     }
 
@@ -77,7 +77,7 @@ final class ShareState {
         letters.add(snapshot.letters());
         if (snapshot.startOffset() == State.NEVER_READ) return;
         begin(snapshot.startOffset());
-        snapshot.stretches().forEach(each -> inFlight.put(Stretch.of(each)));
+        snapshot.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
         if (snapshot.held() != null) apply(snapshot.held());
     }
 
@@ -119,7 +119,7 @@ final class ShareState {
         List<Phase> counted = List.of(phases);
         long offsets = inFlight.all().stream()
                 .filter(each -> counted.contains(each.phase()))
-                .mapToLong(Stretch::count)
+                .mapToLong(InFlightRange::count)
                 .sum();
         return (int) Math.min(Integer.MAX_VALUE, offsets);
     }

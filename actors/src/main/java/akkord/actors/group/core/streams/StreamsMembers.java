@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Who of a streams group's members is still one: they leave, fall silent, or do not do as they are told. */
+/**
+ * Removes members of a streams group when they leave, their session expires, or they do not apply their assignment in
+ * time.
+ */
 final class StreamsMembers {
 
     private final StreamsGroup group;
@@ -45,7 +48,7 @@ final class StreamsMembers {
         timeline.recovered();
         targets.recovered(now);
         heardAll(now);
-        for (StreamsMember member : group.all()) if (!group.settled(member.id())) mustObey(member, now);
+        for (StreamsMember member : group.all()) if (!group.settled(member.id())) startAssignmentTimeout(member, now);
     }
 
     void heardAll(long now) {
@@ -53,16 +56,16 @@ final class StreamsMembers {
             liveness.heard(member.id(), now, limits.get().sessionTimeoutMillis());
     }
 
-    /** It has its own time to do as it was told. */
-    void mustObey(StreamsMember member, long now) {
+    /** Gives the member its rebalance timeout to apply its assignment. */
+    void startAssignmentTimeout(StreamsMember member, long now) {
         liveness.mustGiveUpBy(member.id(), now + member.profile().rebalanceTimeoutMillis());
     }
 
-    void obeys(StreamsMember member) {
+    void clearAssignmentTimeout(StreamsMember member) {
         liveness.hasGivenUp(member.id(), Set.of());
     }
 
-    /** Whoever it is must be who it says. */
+    /** Checks that the member exists and that its instance id belongs to its member id. */
     @Nullable
     Refusal identityProblem(String memberId, @Nullable String instanceId) {
         StreamsMember member = instanceId == null ? group.find(memberId) : group.findInstance(instanceId);
@@ -79,6 +82,7 @@ final class StreamsMembers {
                     StreamsHeartbeatSeen.refused(why == null ? MemberRefusals.unknownMember(last.memberId()) : why));
             return;
         }
+        if (last.endsAll() && group.endedBy() == null) port.endAll(member.id());
         if (last.memberEpoch() == StreamsHeartbeat.LEAVES_FOR_NOW) leaveForNow(member, now);
         else {
             drop(member, now, now);
@@ -88,7 +92,7 @@ final class StreamsMembers {
         timeline.endIfSettled(now);
     }
 
-    /** Its place is kept for as long as a session lasts. */
+    /** A static member leaves temporarily, and keeps its target assignment for one session timeout. */
     private void leaveForNow(StreamsMember member, long now) {
         timeline.gone(member, now);
         port.keep(member.awayForNow());
@@ -104,7 +108,7 @@ final class StreamsMembers {
         port.remove(member.id(), now);
     }
 
-    /** Those whose sessions have ended, or who do not do as they were told, are members no more. */
+    /** Removes members whose session has expired or that have not applied their assignment in time. */
     void timePassed(long now) {
         List<String> reasons = new ArrayList<>();
         for (StreamsMember member : group.list()) {
