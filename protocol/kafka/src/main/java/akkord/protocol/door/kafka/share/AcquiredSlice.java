@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * acknowledges them as gaps.
  *
  * @param slice null if no offset is delivered
- * @param through the last offset of the slice's last batch, which may hold more than was acquired
+ * @param from the first offset of the slice's last batch
+ * @param through the last offset of that batch, which may hold more than was acquired
  */
-record AcquiredSlice(@Nullable LogSlice slice, AcquiredOffsets offsets, long through) {
+record AcquiredSlice(@Nullable LogSlice slice, AcquiredOffsets offsets, long from, long through) {
 
     /**
      * @param ranges in the order of their offsets, at least one
@@ -46,13 +47,16 @@ record AcquiredSlice(@Nullable LogSlice slice, AcquiredOffsets offsets, long thr
         }
     }
 
-    /** The offsets of the last batch behind the delivered ones, if there are any. */
+    /**
+     * The offsets of the last batch behind the delivered ones, if there are any. Earlier batches of the slice may be aborted, so
+     * their offsets are left out.
+     */
     @Nullable
     OffsetRange rest() {
         List<AcquiredRange> delivered = offsets.delivered();
         if (delivered.isEmpty()) return null;
         long last = delivered.get(delivered.size() - 1).lastOffset();
-        return last < through ? new OffsetRange(last + 1, through) : null;
+        return last < through ? new OffsetRange(Math.max(last + 1, from), through) : null;
     }
 
     /** If the acquired offsets end in a gap, it walks on to the next record, so that the whole gap is skipped at once. */
@@ -64,6 +68,7 @@ record AcquiredSlice(@Nullable LogSlice slice, AcquiredOffsets offsets, long thr
         AcquiredOffsets.Found found = new AcquiredOffsets.Found();
         int length = 0;
         long readEnd = emptyBelow;
+        long from = -1;
         long through = -1;
         while (through < last && batches.next()) {
             boolean hasRecords = batches.hasRecords(aborted);
@@ -75,11 +80,13 @@ record AcquiredSlice(@Nullable LogSlice slice, AcquiredOffsets offsets, long thr
             if (!hasRecords) continue;
             found.add(batches.base(), batches.last());
             length = batches.end();
+            from = batches.base();
             through = batches.last();
         }
         AcquiredOffsets offsets = AcquiredOffsets.of(ranges, found.ranges(), Math.min(readEnd, below));
-        if (!offsets.delivered().isEmpty()) return new AcquiredSlice(CutSlice.of(slice, length), offsets, through);
+        if (!offsets.delivered().isEmpty())
+            return new AcquiredSlice(CutSlice.of(slice, length), offsets, from, through);
         slice.close();
-        return new AcquiredSlice(null, offsets, through);
+        return new AcquiredSlice(null, offsets, from, through);
     }
 }

@@ -67,6 +67,18 @@ class ShareIsolationTest {
         assertThat(doneWith(ann)).isEqualTo(ranges(2, 4, 7, 7));
     }
 
+    /** Another member gives 2 to 6 back between this member's Acquire and its AcquireRest. */
+    @Test
+    void abortedRecordsBetweenTheAcquiredRangesAreNotAcquiredWithTheLastBatch() throws IOException {
+        ShareClient ann = open(COMMITTED);
+        fill(ann.logs.get(0));
+        ann.keepers.offer(0, 0, 1);
+        ann.keepers.offer(0, 7, 7);
+        ann.keepers.offer(0, 2, 6);
+        ann.send(fetch(0, 0).setMaxRecords(3));
+        assertThat(acquired(partition(ann.answer(), 0))).isEqualTo(ranges(0, 1));
+    }
+
     @Test
     void membersOfOtherGroupsAreGivenAllButTheEndsOfTransactions() throws IOException {
         ShareClient ann = open(Map.of());
