@@ -79,6 +79,9 @@ final class NumberedAppends {
         // writing moves the buffer's position, and these may be written again
         BatchBytes bytes = BatchBytes.of(batches.duplicate());
         to.actor().tell(new Append(bytes, Acks.ALL, deadlineMillis, writer, transaction, result::complete));
+        // Outside of transactions this node numbers the batches itself, and compaction may have removed the stored
+        // records.
+        if (transaction == null) return result;
         return result.thenCompose(answer -> answer instanceof Appended appended && isRepeated(batches, appended)
                 ? CompletableFuture.supplyAsync(() -> checked(to, batches, appended), files)
                 : CompletableFuture.completedFuture(answer));

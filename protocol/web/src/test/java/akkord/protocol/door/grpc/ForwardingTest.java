@@ -284,6 +284,39 @@ class ForwardingTest {
         }
     }
 
+    /** The leader appends the record and refuses it, as after a change of leader. Compaction removes it before the retry. */
+    @Test
+    void aRetrySucceedsAfterItsRecordsWereCompactedAway() throws Exception {
+        create("overwritten");
+        MemoryPartition log = there.node.partition("overwritten", 1);
+        log.keepsOneBatch = true;
+        log.holdAnswers = true;
+        RunningDoor door = new RunningDoor("");
+        try {
+            door.node.givesProducerIds = true;
+            door.node.createSplit("overwritten", there.door.port());
+            ProduceRequest request = request("overwritten", 1, "old");
+            RunningDoor.Stream<ProduceRequest, ProduceResponse> stream = door.stream(
+                            "akkord.v1.Producer/ProduceStream", request, ProduceResponse.getDefaultInstance())
+                    .send(request);
+            Runnable refusal = log.heldAnswers.take();
+            log.holdAnswers = false;
+            there.call(
+                    "akkord.v1.Producer/Produce",
+                    request("overwritten", 1, "new"),
+                    ProduceResponse.getDefaultInstance());
+            log.compactAway(0);
+
+            refusal.run();
+
+            ProduceResponse retried = stream.halfClose().next();
+            assertThat(retried.getError().getMessage()).isEmpty();
+            assertThat(retried.getPositions(0).getOffset()).isZero();
+        } finally {
+            door.close();
+        }
+    }
+
     private static FetchRequest there(String topic) {
         return both(topic).toBuilder().removePartitions(0).build();
     }

@@ -196,6 +196,11 @@ final class MemoryPartition implements LocalPartition, LogReader {
         return batches.get(number);
     }
 
+    /** Removes a batch, as compaction does when all its keys have later records. */
+    void compactAway(int number) {
+        batches.remove(number);
+    }
+
     int batchCount() {
         return batches.size();
     }
