@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.grpc.v1.Earliest;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.grpc.v1.FoundRecord;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.QueriedTopic;
+import akkord.protocol.grpc.v1.QueryProgress;
 import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueryResponse;
 import akkord.protocol.grpc.v1.Start;
 import akkord.system.monitor.Scrape;
 import com.google.protobuf.ByteString;
@@ -32,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +47,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -188,6 +193,176 @@ class MemoryBudgetTest {
                 .isPresent();
     }
 
+    @Test
+    void oneFetchReadsTheEndOfManyLargeCompressedBatches() throws Exception {
+        create("compressed", 12, 1, Map.of());
+        FetchRequest.Builder request = FetchRequest.newBuilder();
+        for (int partition = 0; partition < 12; partition++) {
+            writeCompressed("compressed", partition, 2000, 10_000);
+            request.addPartitions(from("compressed", partition, 1999));
+        }
+
+        assertThat(fetchUntilServed(channel(node), request.build()).getPartitionsList())
+                .hasSize(12)
+                .allMatch(partition -> partition.getRecordsCount() == 1);
+    }
+
+    @Test
+    void manyClientsReadOneLargeCompressedRecord() throws Exception {
+        create("inflated", 1, 1, Map.of());
+        writeCompressed("inflated", 0, 1, 12 << 20);
+
+        readSideBySide(12, "inflated", () -> null);
+    }
+
+    @Test
+    void aCompactedTopicOpensLargeCompressedBatches() throws Exception {
+        create("opened", 2, 1, Map.of("cleanup.policy", "compact"));
+
+        for (Future<?> written : List.of(
+                beside(() -> writeCompressed("opened", 0, 2800, 10_000)),
+                beside(() -> writeCompressed("opened", 1, 2800, 10_000))))
+            written.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Test
+    void queriesMergeManyPartitionsOfLargeRecords() throws Exception {
+        create("merged", 40, 1, Map.of());
+        for (int partition = 0; partition < 40; partition++)
+            writeCompressed("merged", partition, 1, LARGE_RECORD_BYTES);
+        QueryRequest request = QueryRequest.newBuilder()
+                .addTopics(QueriedTopic.newBuilder().setName("merged"))
+                .setNewestFirst(true)
+                .setMaxRecords(1)
+                .build();
+        Queue<QueryResponse> responses = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Status> ended = new CompletableFuture<>();
+
+        start(
+                        channel(node),
+                        "Query/Query",
+                        List.of(request),
+                        QueryResponse.getDefaultInstance(),
+                        new ClientCall.Listener<>() {
+                            @Override
+                            public void onMessage(Message message) {
+                                responses.add((QueryResponse) message);
+                            }
+
+                            @Override
+                            public void onClose(Status status, Metadata trailers) {
+                                ended.complete(status);
+                            }
+                        })
+                .request(Integer.MAX_VALUE);
+
+        assertThat(ended.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.OK);
+        assertThat(responses.stream().flatMap(response -> response.getProgressList().stream()))
+                .noneMatch(QueryProgress::hasError);
+        assertThat(responses.stream()
+                        .flatMap(response -> response.getRecordsList().stream())
+                        .map(FoundRecord::getPartition))
+                .containsExactly(39);
+    }
+
+    @Test
+    void manyClientsWaitForOneLargeRecordOfAnotherNode() throws Exception {
+        create("remote", 1, 2, Map.of("max.message.bytes", "8000000"));
+        ManagedChannel channel = channel(node);
+        FetchRequest request = FetchRequest.newBuilder()
+                .addPartitions(from("remote", 0, 0))
+                .setMaxWaitMs(60_000)
+                .build();
+        for (int i = 0; i < 200; i++) {
+            if (i % 20 == 0) channel = channel(node);
+            callWithoutReading(channel, i % 2 == 0 ? "Fetch/FetchStream" : "Fetch/Fetch", List.of(request));
+        }
+        Eventually.holds("the calls wait", PATIENCE, () -> Scrape.of(node)
+                .text()
+                .lines()
+                .anyMatch(line -> line.startsWith("akkord_memory_held_bytes")
+                        && line.contains("\"calls\"")
+                        && new Scrape(line).sum("") >= 100 * (32 << 10)));
+
+        readSideBySide(2, "remote", () -> write("remote", 0, 1, 7_000_000, "none"));
+    }
+
+    private void readSideBySide(int readers, String topic, Callable<?> meanwhile) throws Exception {
+        FetchRequest request = FetchRequest.newBuilder()
+                .addPartitions(from(topic, 0, 0))
+                .setMaxWaitMs(60_000)
+                .build();
+        List<Future<Integer>> reads = IntStream.range(0, readers)
+                .mapToObj(i -> beside(() -> fetchUntilServed(channel(node), request)
+                        .getPartitions(0)
+                        .getRecordsCount()))
+                .toList();
+        meanwhile.call();
+        for (Future<Integer> read : reads)
+            assertThat(read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isOne();
+    }
+
+    private static FetchResponse fetchUntilServed(ManagedChannel channel, FetchRequest request) {
+        AtomicReference<Message> response = new AtomicReference<>();
+        Eventually.holds("the fetch is served", PATIENCE, () -> {
+            assertThat(node.logTail().lines().filter(line -> line.contains("OutOfMemoryError")))
+                    .isEmpty();
+            call(channel, "Fetch/Fetch", request, FetchResponse.getDefaultInstance())
+                    .ifPresent(response::set);
+            return response.get() != null;
+        });
+        return (FetchResponse) response.get();
+    }
+
+    private static PartitionFetch from(String topic, int partition, long offset) {
+        return PartitionFetch.newBuilder()
+                .setTopic(topic)
+                .setPartition(partition)
+                .setStart(Start.newBuilder().setOffset(offset))
+                .build();
+    }
+
+    private static void create(String topic, int partitions, int leader, Map<String, String> configs) throws Exception {
+        Map<Integer, List<Integer>> replicas = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) replicas.put(partition, List.of(leader));
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.kafkaServer()))) {
+            admin.createTopics(List.of(new NewTopic(topic, replicas).configs(configs)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static int writeCompressed(String topic, int partition, int records, int valueBytes) throws Exception {
+        return write(topic, partition, records, valueBytes, "zstd");
+    }
+
+    /** One batch of zeros. */
+    private static int write(String topic, int partition, int records, int valueBytes, String codec) throws Exception {
+        int batchBytes = records * (valueBytes + 100) / 10 * 11;
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                node.kafkaServer(),
+                "compression.type",
+                codec,
+                "batch.size",
+                batchBytes,
+                "max.request.size",
+                2 * batchBytes,
+                "linger.ms",
+                10_000,
+                "delivery.timeout.ms",
+                40_000);
+        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            var record = new ProducerRecord<>(topic, partition, new byte[1], new byte[valueBytes]);
+            var sent = IntStream.range(0, records)
+                    .mapToObj(i -> producer.send(record))
+                    .toList();
+            producer.flush();
+            for (Future<?> each : sent) each.get();
+        }
+        return records;
+    }
+
     /** Only the scrape's own call is left, and the connections of the scraper and the other node. */
     private static void awaitEmptyBudget(RunningNode at) {
         Map<String, Integer> left =
@@ -280,6 +455,7 @@ class MemoryBudgetTest {
         ManagedChannel channel = NettyChannelBuilder.forAddress(address.getHost(), address.getPort())
                 .usePlaintext()
                 .flowControlWindow(64 << 10)
+                .maxInboundMessageSize(32 << 20)
                 .build();
         clients.add(channel::shutdownNow);
         return channel;

@@ -12,6 +12,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
+import akkord.protocol.codec.DecodingPermit;
 import akkord.protocol.partition.LogPart;
 import akkord.protocol.partition.Sought;
 import java.io.IOException;
@@ -174,8 +175,8 @@ final class SegmentFilter {
 
     /** @param batch with a right checksum: what cannot be read was written so */
     private static void tell(KeyFilterWriter writer, ByteBuffer batch) throws IOException {
-        try {
-            BatchReader records = new BatchReader(batch, DECOMPRESSED_BYTES_MAX);
+        try (DecodingPermit permit = DecodingPermit.open()) {
+            BatchReader records = new BatchReader(batch, DECOMPRESSED_BYTES_MAX, BatchReader.Filter.NONE, permit);
             while (records.next()) writer.record(records.key(), records.timestampMillis());
         } catch (DamagedBatchException | BatchTooLargeException unreadable) {
             writer.unreadable();

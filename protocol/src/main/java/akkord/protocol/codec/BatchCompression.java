@@ -39,7 +39,8 @@ public enum BatchCompression {
     }
 
     private static ByteBuffer compress(Compression compression, byte[] bytes, int length, int headroom) {
-        ByteBufferOutputStream target = new ByteBufferOutputStream(headroom + Math.max(512, length / 2));
+        ByteBufferOutputStream target = new ByteBufferOutputStream(
+                headroom + Math.max(512, Math.min(length / 2, DecodingPermit.SMALL_BYTES_MAX)));
         target.position(headroom);
         try (OutputStream codec = compression.wrapForOutput(target, MAGIC)) {
             codec.write(bytes, 0, length);
@@ -55,21 +56,38 @@ public enum BatchCompression {
      * @throws BatchTooLargeException it is more than {@code bytesMax}; no more than that is ever held
      * @throws DamagedBatchException the codec cannot make sense of it
      */
-    byte[] decompress(ByteBuffer compressed, int bytesMax) throws IOException {
-        ByteArrayOutputStream plain =
-                new ByteArrayOutputStream(Math.min(bytesMax, Math.max(CHUNK_BYTES, 3 * compressed.remaining())));
-        try (InputStream codec = unpack(compressed)) {
-            byte[] chunk = new byte[CHUNK_BYTES];
-            for (int read = codec.read(chunk); read >= 0; read = codec.read(chunk)) {
-                if (plain.size() + read > bytesMax) throw new BatchTooLargeException(bytesMax);
-                plain.write(chunk, 0, read);
+    byte[] decompress(ByteBuffer compressed, int bytesMax, DecodingPermit permit) throws IOException {
+        try {
+            ByteArrayOutputStream small = new ByteArrayOutputStream(
+                    (int) Math.max(CHUNK_BYTES, Math.min(3L * compressed.remaining(), DecodingPermit.SMALL_BYTES_MAX)));
+            int size = measure(compressed.duplicate(), permit.batchBytesMax(bytesMax), small);
+            if (size == small.size()) return small.toByteArray();
+            // A second pass, because a growing buffer would take three times the batch's size.
+            permit.acquire(size);
+            byte[] plain = new byte[size];
+            try (InputStream codec = unpack(compressed)) {
+                codec.readNBytes(plain, 0, size);
             }
+            return plain;
         } catch (BatchTooLargeException tooLarge) {
             throw tooLarge;
         } catch (IOException | RuntimeException unreadable) {
             throw new DamagedBatchException("a batch cannot be decompressed as " + name(), unreadable);
         }
-        return plain.toByteArray();
+    }
+
+    /** Returns the decompressed size. {@code small} gets all the bytes only if the batch needs no permit. */
+    private int measure(ByteBuffer compressed, int bytesMax, OutputStream small) throws IOException {
+        int size = 0;
+        try (InputStream codec = unpack(compressed)) {
+            byte[] chunk = new byte[CHUNK_BYTES];
+            for (int read = codec.read(chunk); read >= 0; read = codec.read(chunk)) {
+                if (read > bytesMax - size) throw new BatchTooLargeException(bytesMax);
+                size += read;
+                if (size <= DecodingPermit.SMALL_BYTES_MAX) small.write(chunk, 0, read);
+            }
+        }
+        return size;
     }
 
     /** The same piece by piece. What the codec cannot make sense of, it refuses as it likes. */

@@ -30,12 +30,16 @@ public final class BatchReader {
     private final ByteBuffer buffer;
     private final int decompressedBytesMax;
     private final Filter filter;
+    private final DecodingPermit permit;
     private final int start;
     private int batch;
     private boolean asWritten;
     private int nextBatch;
     private int recordsLeft;
     private RecordParser parser;
+    /** Of the current batch; 0 if it is not compressed. */
+    private int decompressedBytes;
+
     private long baseOffset;
     private long baseTimestamp;
     private long appendTime;
@@ -47,11 +51,16 @@ public final class BatchReader {
         this(batches, decompressedBytesMax, Filter.NONE);
     }
 
+    public BatchReader(ByteBuffer batches, int decompressedBytesMax, Filter filter) {
+        this(batches, decompressedBytesMax, filter, DecodingPermit.UNLIMITED);
+    }
+
     /**
      * @param batches whole batches from position to limit; big-endian; read in place if backed by an array
      * @param decompressedBytesMax of one batch
+     * @param permit covers the current batch; the caller closes it
      */
-    public BatchReader(ByteBuffer batches, int decompressedBytesMax, Filter filter) {
+    public BatchReader(ByteBuffer batches, int decompressedBytesMax, Filter filter, DecodingPermit permit) {
         ByteBuffer heap = batches.hasArray() && batches.arrayOffset() == 0 && !batches.isReadOnly()
                 ? batches.duplicate()
                 : ByteBuffer.allocate(batches.remaining())
@@ -61,6 +70,7 @@ public final class BatchReader {
         this.bytes = heap.array();
         this.decompressedBytesMax = decompressedBytesMax;
         this.filter = filter;
+        this.permit = permit;
         this.start = heap.position();
         this.batch = start;
         this.nextBatch = start;
@@ -100,8 +110,13 @@ public final class BatchReader {
         return parser.part();
     }
 
-    public List<RecordHeader> headers() throws DamagedBatchException {
-        return parser.headers();
+    public List<RecordHeader> headers() throws DamagedBatchException, BatchTooLargeException {
+        return parser.headers(permit.headersMax());
+    }
+
+    /** A part of the current record that can be kept: it is copied if it would keep a much larger decompressed batch in memory. */
+    public ByteString detached(ByteString part) {
+        return part.size() < decompressedBytes / 2 ? ByteString.copyFrom(part.asReadOnlyByteBuffer()) : part;
     }
 
     /** The offset behind the batches entered so far, those passed over included; -1 before the first. */
@@ -123,6 +138,11 @@ public final class BatchReader {
     }
 
     private void enterBatch() throws IOException {
+        if (decompressedBytes > 0) {
+            parser = new RecordParser(bytes, 0, 0);
+            decompressedBytes = 0;
+            permit.close();
+        }
         int at = nextBatch;
         batch = at;
         asWritten = false;
@@ -145,7 +165,8 @@ public final class BatchReader {
         BatchCompression codec = BatchCompression.of(RecordBatch.compressionCodec(buffer, at));
         if (codec == BatchCompression.NONE) return new RecordParser(bytes, records, nextBatch);
         byte[] plain = codec.decompress(
-                buffer.duplicate().position(records).limit(nextBatch).slice(), decompressedBytesMax);
+                buffer.duplicate().position(records).limit(nextBatch).slice(), decompressedBytesMax, permit);
+        decompressedBytes = plain.length;
         return new RecordParser(plain, 0, plain.length);
     }
 }

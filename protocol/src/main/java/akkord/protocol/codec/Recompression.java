@@ -26,12 +26,18 @@ public record Recompression(BatchCompression target, int level, int decompressed
      * @throws DamagedBatchException the codec named in the header cannot read them
      */
     public static ByteBuffer plainRecords(ByteBuffer batches, int at, int decompressedBytesMax) throws IOException {
+        return plainRecords(batches, at, decompressedBytesMax, DecodingPermit.UNLIMITED);
+    }
+
+    /** @param permit covers the result until it is closed or used again */
+    public static ByteBuffer plainRecords(ByteBuffer batches, int at, int decompressedBytesMax, DecodingPermit permit)
+            throws IOException {
         int length = RecordBatch.sizeInBytes(batches, at) - RecordBatch.HEADER_BYTES;
         byte[] records = new byte[length];
         batches.get(at + RecordBatch.HEADER_BYTES, records);
         BatchCompression codec = BatchCompression.of(RecordBatch.compressionCodec(batches, at));
         if (codec == BatchCompression.NONE) return ByteBuffer.wrap(records);
-        return ByteBuffer.wrap(codec.decompress(ByteBuffer.wrap(records), decompressedBytesMax));
+        return ByteBuffer.wrap(codec.decompress(ByteBuffer.wrap(records), decompressedBytesMax, permit));
     }
 
     /** The batch at {@code at} with {@code plainRecords} in the target codec; from position 0, backed by an array. */

@@ -58,10 +58,11 @@ final class RecordParser {
     }
 
     /** After key and value. */
-    List<RecordHeader> headers() throws DamagedBatchException {
+    List<RecordHeader> headers(long countMax) throws DamagedBatchException, BatchTooLargeException {
         int count = length();
         if (count == 0) return List.of();
         if (count < 0) throw damaged();
+        if (count > countMax) throw new BatchTooLargeException(count, countMax);
         List<RecordHeader> headers = new ArrayList<>(Math.min(count, 16));
         for (int i = 0; i < count; i++) {
             ByteString name = part();

@@ -110,7 +110,7 @@ public final class RecordSieve {
         } else {
             ByteBuffer compressed =
                     batches.duplicate().limit(behind).position(records).slice();
-            plain = codec.decompress(compressed, decompressedBytesMax);
+            plain = codec.decompress(compressed, decompressedBytesMax, DecodingPermit.UNLIMITED);
             recordEnd = 0;
             end = plain.length;
         }

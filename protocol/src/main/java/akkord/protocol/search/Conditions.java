@@ -1,6 +1,7 @@
 package akkord.protocol.search;
 
 import akkord.protocol.codec.BatchReader;
+import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.partition.Sought;
@@ -75,7 +76,7 @@ public final class Conditions {
 
     /** The record where {@code batch} stands, if it is as it must be. */
     @Nullable
-    Hit find(BatchReader batch) throws DamagedBatchException {
+    Hit find(BatchReader batch) throws DamagedBatchException, BatchTooLargeException {
         long timestamp = batch.timestampMillis();
         if (timestamp < sinceMillis || timestamp >= untilMillis) return null;
         ByteString itsKey = batch.key();

@@ -13,7 +13,7 @@ public record Hit(
         @Nullable ByteString value,
         List<RecordHeader> headers) {
 
-    /** Beside its key, its value and its headers. */
+    /** The objects of a record or a header. */
     private static final int OVERHEAD_BYTES = 64;
 
     static Hit copyOf(
@@ -39,7 +39,8 @@ public record Hit(
     /** About what it takes in memory and in an answer. */
     long sizeInBytes() {
         long bytes = OVERHEAD_BYTES + size(key) + size(value);
-        for (RecordHeader header : headers) bytes += header.name().size() + size(header.value());
+        for (RecordHeader header : headers)
+            bytes += OVERHEAD_BYTES + header.name().size() + size(header.value());
         return bytes;
     }
 

@@ -6,6 +6,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
+import akkord.protocol.codec.DecodingPermit;
 import akkord.protocol.partition.AbortedBatches;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
@@ -81,9 +82,13 @@ final class LogPiece {
         if (!conditions.mayHoldIn(RecordBatch.maxTimestamp(bytes, at))) return true;
         int end = Math.min(bytes.limit(), at + RecordBatch.sizeInBytes(bytes, at));
         ByteBuffer one = bytes.duplicate().position(at).limit(end);
+        DecodingPermit permit = DecodingPermit.open();
         BatchReader records = new BatchReader(
-                one, decompressedBytesMax, conditions.includesAborted() ? BatchReader.Filter.NONE : aborted::has);
-        try {
+                one,
+                decompressedBytesMax,
+                conditions.includesAborted() ? BatchReader.Filter.NONE : aborted::has,
+                permit);
+        try (permit) {
             while (records.next()) {
                 Hit found = conditions.find(records);
                 if (found != null && !taker.test(found)) return true;

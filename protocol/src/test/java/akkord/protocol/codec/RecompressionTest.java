@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class RecompressionTest {
@@ -62,6 +64,37 @@ class RecompressionTest {
         assertThatThrownBy(() -> Recompression.plainRecords(bomb, 0, BOUND))
                 .isInstanceOf(BatchTooLargeException.class)
                 .hasMessageContaining(Integer.toString(BOUND));
+    }
+
+    @ParameterizedTest
+    @EnumSource(BatchCompression.class)
+    void aBatchThatNeedsAPermitIsDecompressedWhole(BatchCompression codec) throws Exception {
+        List<ByteString> values =
+                List.of(ByteString.copyFromUtf8("0123456".repeat(DecodingPermit.SMALL_BYTES_MAX / 6)));
+        try (DecodingPermit permit = DecodingPermit.open()) {
+            assertThat(Recompression.plainRecords(build(codec, values), 0, Integer.MAX_VALUE, permit))
+                    .isEqualTo(Recompression.plainRecords(build(BatchCompression.NONE, values), 0, Integer.MAX_VALUE));
+        }
+    }
+
+    @Test
+    void aRecordWithMoreHeadersThanTheHeapCanDecodeIsRefused() throws Exception {
+        try (DecodingPermit permit = DecodingPermit.open()) {
+            BatchBuilder batch = new BatchBuilder(BatchCompression.ZSTD, 1024);
+            batch.add(
+                    0,
+                    null,
+                    null,
+                    Collections.nCopies((int) permit.headersMax() + 1, new RecordHeader(ByteString.EMPTY, null)));
+            BatchReader reader = new BatchReader(batch.build(), Integer.MAX_VALUE, BatchReader.Filter.NONE, permit);
+            reader.next();
+            reader.key();
+            reader.value();
+
+            assertThatThrownBy(reader::headers)
+                    .isInstanceOf(BatchTooLargeException.class)
+                    .hasMessageContaining("AKKORD_HEAP");
+        }
     }
 
     @Test

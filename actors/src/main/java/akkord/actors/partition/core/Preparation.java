@@ -3,6 +3,7 @@ package akkord.actors.partition.core;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.codec.BatchTooLargeException;
+import akkord.protocol.codec.DecodingPermit;
 import akkord.protocol.codec.Recompression;
 import akkord.protocol.config.TopicCompression;
 import akkord.protocol.config.TopicSettings;
@@ -27,12 +28,14 @@ public final class Preparation {
     private final TopicPartition partition;
     private final RecordRules rules;
     private final int decompressedBytesMax;
+    private final int maxMessageBytes;
     private final @Nullable Recompression recompression;
 
     Preparation(TopicPartition partition, TopicSettings settings, int decompressedBytesMax) {
         this.partition = partition;
         this.rules = new RecordRules(settings);
         this.decompressedBytesMax = decompressedBytesMax;
+        this.maxMessageBytes = settings.maxMessageBytes();
         BatchCompression target = codec(settings.compressionType());
         this.recompression =
                 target == null ? null : new Recompression(target, settings.compressionLevel(), decompressedBytesMax);
@@ -57,15 +60,21 @@ public final class Preparation {
     /** Whole, checked batches from position to limit. */
     public Outcome run(ByteBuffer batches, long nowMillis) {
         List<ByteBuffer> prepared = new ArrayList<>();
-        try {
+        try (DecodingPermit permit = DecodingPermit.open()) {
             for (int at = batches.position(); at < batches.limit(); at += RecordBatch.sizeInBytes(batches, at)) {
                 if (!isNeeded(batches, at, nowMillis)) {
                     prepared.add(copy(batches.slice(at, RecordBatch.sizeInBytes(batches, at))));
                     continue;
                 }
-                ByteBuffer plain = Recompression.plainRecords(batches, at, decompressedBytesMax);
+                ByteBuffer plain = Recompression.plainRecords(batches, at, decompressedBytesMax, permit);
                 RecordRules.Verdict flaw = rules.check(batches, at, plain, 0, plain.limit(), nowMillis);
                 if (flaw != null) return refused(flaw.code(), flaw.sentence(), flaw.records());
+                if (isTooLargeUncompressed(plain))
+                    return refused(
+                            ErrorCode.MESSAGE_TOO_LARGE,
+                            "a record batch of " + (RecordBatch.HEADER_BYTES + plain.limit())
+                                    + " bytes is larger than max.message.bytes, which is " + maxMessageBytes,
+                            List.of());
                 ByteBuffer batch = rewritten(batches, at, plain);
                 if (rules.lacksLatest(batch, 0)) RecordRules.addLatest(batch, 0, plain, 0, plain.limit());
                 prepared.add(batch);
@@ -79,6 +88,13 @@ public final class Preparation {
             return refused(ErrorCode.INVALID_RECORD, String.valueOf(unreadable.getMessage()), List.of());
         }
         return new Outcome.Prepared(joined(prepared));
+    }
+
+    /** Checked before the batch is rewritten, which would take its size a second time. */
+    private boolean isTooLargeUncompressed(ByteBuffer plain) {
+        return recompression != null
+                && recompression.target() == BatchCompression.NONE
+                && plain.limit() > maxMessageBytes - RecordBatch.HEADER_BYTES;
     }
 
     private ByteBuffer rewritten(ByteBuffer batches, int at, ByteBuffer plain) {

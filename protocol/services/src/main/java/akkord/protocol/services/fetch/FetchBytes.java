@@ -1,6 +1,7 @@
 package akkord.protocol.services.fetch;
 
 import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
@@ -19,7 +20,7 @@ final class FetchBytes {
     /** A read of one byte may return a whole batch, by default up to this size. */
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** A record's objects, beside its bytes. */
+    /** A record's or header's objects, beside its bytes. */
     private static final int RECORD_BYTES = 128;
 
     /** The bytes from the log, their serialized form, and twice as much for objects: see {@link #recordsMax}. */
@@ -44,8 +45,14 @@ final class FetchBytes {
     static long weight(FetchResponse response) {
         long weight = response.getSerializedSize();
         for (PartitionRecords partition : response.getPartitionsList())
-            weight += RECORD_BYTES * (1L + partition.getRecordsCount());
+            weight += RECORD_BYTES * (1L + recordsAndHeaders(partition));
         return weight;
+    }
+
+    static int recordsAndHeaders(PartitionRecords partition) {
+        int count = partition.getRecordsCount();
+        for (FetchedRecord record : partition.getRecordsList()) count += record.getHeadersCount();
+        return count;
     }
 
     /** At most {@code asked}, and so few that the read takes half of what the budget has left. */
@@ -80,12 +87,22 @@ final class FetchBytes {
         private final MemoryAccount account = memory.open(Pool.IN_FLIGHT);
         private int mine;
         private boolean ended;
+        private volatile long reservedBytes;
 
-        /** As {@link #take}, once the node's budget has room for the read. Fails if the call ends first. */
-        CompletionStage<Integer> reserve(int asked) {
+        /**
+         * As {@link #take}, once the node's budget has room for the read. Fails if the call ends first.
+         *
+         * @param knownBytes the memory that an earlier attempt of this read needed, or 0
+         */
+        CompletionStage<Integer> reserve(int asked, long knownBytes) {
             int granted = take(affordable(memory, asked, leastBytes));
-            return account.reserve((long) COPIES * Math.max(granted, BATCH_BYTES / 2))
-                    .thenApply(reserved -> granted);
+            reservedBytes = Math.max(knownBytes, (long) COPIES * Math.max(granted, BATCH_BYTES / 2));
+            return account.reserve(reservedBytes).thenApply(reserved -> granted);
+        }
+
+        /** Extends the reservation to so many bytes. False if the budget has no room for that now. */
+        boolean tryExtend(long bytes) {
+            return bytes <= reservedBytes || account.tryReserve(bytes - reservedBytes);
         }
 
         void keep(FetchResponse response) {

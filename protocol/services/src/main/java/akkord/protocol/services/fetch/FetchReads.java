@@ -7,6 +7,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.partition.FetchWait;
@@ -107,7 +108,23 @@ final class FetchReads {
 
     /** One look at each position; the first to have anything gives a batch however large. */
     CompletionStage<FetchRound> read(List<FetchPosition> positions, FetchBytes.Share share, int bytesMax) {
-        return share.reserve(bytesMax).thenApplyAsync(granted -> round(positions, granted), files);
+        return read(positions, share, bytesMax, 0);
+    }
+
+    /** A large or compressed batch can exceed the reservation. Without room for it, it is dropped and read again when there is. */
+    private CompletionStage<FetchRound> read(
+            List<FetchPosition> positions, FetchBytes.Share share, int bytesMax, long knownBytes) {
+        return share.reserve(bytesMax, knownBytes)
+                .thenComposeAsync(
+                        granted -> {
+                            FetchRound round = round(positions, granted);
+                            FetchResponse response = round.response();
+                            long needed = FetchBytes.weight(response) + response.getSerializedSize();
+                            return share.tryExtend(needed)
+                                    ? CompletableFuture.completedFuture(round)
+                                    : read(positions, share, bytesMax, needed);
+                        },
+                        files);
     }
 
     private FetchRound round(List<FetchPosition> positions, int bytesMax) {
@@ -116,7 +133,7 @@ final class FetchReads {
         int recordsLeft = FetchBytes.recordsMax(bytesMax);
         for (FetchPosition position : positions) {
             PartitionRead read = reader.read(position, recordsLeft > 0 ? Math.max(0, left) : 0, left == bytesMax);
-            if (read.records() != null) recordsLeft -= read.records().getRecordsCount();
+            if (read.records() != null) recordsLeft -= FetchBytes.recordsAndHeaders(read.records());
             left -= read.bytes();
             reads.add(read);
         }

@@ -4,6 +4,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
+import akkord.protocol.codec.DecodingPermit;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -11,6 +12,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Start;
@@ -156,7 +158,7 @@ final class PartitionReader {
     /**
      * The first batch may begin below the offset asked for, and the last one end above {@code below}. What was
      * compressed may be far larger than its place in the log: the answer ends in the middle of a batch, behind at
-     * least one record, when it has twice the size asked for, or {@link FetchBytes#recordsMax} records.
+     * least one record, when it has twice the size asked for, or {@link FetchBytes#recordsMax} records and headers.
      */
     private DecodedRecords decode(
             LogSlice slice,
@@ -168,19 +170,21 @@ final class PartitionReader {
             throws IOException {
         ByteBuffer batches = ByteBuffer.allocate(slice.length());
         slice.copyTo(batches);
-        BatchReader reader = new BatchReader(batches.flip(), decompressedBytesMax, filter);
+        DecodingPermit permit = DecodingPermit.open();
+        BatchReader reader = new BatchReader(batches.flip(), decompressedBytesMax, filter, permit);
         long answerMax = 2L * Math.max(1, bytesMax);
-        int recordsMax = FetchBytes.recordsMax(bytesMax);
+        int recordsLeft = FetchBytes.recordsMax(bytesMax);
         int bytes = 0;
         long next = offset;
-        try {
+        try (permit) {
             while (reader.next()) {
                 if (reader.offset() < offset || reader.offset() >= below) continue;
                 FetchedRecord record = record(reader);
                 int size = record.getSerializedSize();
-                boolean isFull = bytes + (long) size > answerMax || records.getRecordsCount() >= recordsMax;
+                boolean isFull = bytes + (long) size > answerMax || recordsLeft <= 0;
                 if (bytes > 0 && isFull) return new DecodedRecords(bytes, record.getOffset());
                 records.addRecords(record);
+                recordsLeft -= 1 + record.getHeadersCount();
                 bytes += size;
                 next = record.getOffset() + 1;
             }
@@ -191,6 +195,7 @@ final class PartitionReader {
             if (bytes == 0) throw unreadable(next, reader, damaged);
             return new DecodedRecords(bytes, next);
         } catch (BatchTooLargeException tooLarge) {
+            if (bytes > 0) return new DecodedRecords(bytes, next);
             throw new RefusedException(
                     ErrorCode.RECORD_LIST_TOO_LARGE,
                     records.getTopic() + "-" + records.getPartition() + ": " + tooLarge.getMessage());
@@ -206,16 +211,17 @@ final class PartitionReader {
                         + "); the next batch begins at offset " + reader.nextOffset());
     }
 
-    private static FetchedRecord record(BatchReader reader) throws DamagedBatchException {
+    private static FetchedRecord record(BatchReader reader) throws DamagedBatchException, BatchTooLargeException {
         FetchedRecord.Builder record =
                 FetchedRecord.newBuilder().setOffset(reader.offset()).setTimestampMs(reader.timestampMillis());
         ByteString key = reader.key();
-        if (key != null) record.setKey(key);
+        if (key != null) record.setKey(reader.detached(key));
         ByteString value = reader.value();
-        if (value != null) record.setValue(value);
+        if (value != null) record.setValue(reader.detached(value));
         for (RecordHeader header : reader.headers()) {
-            var copy = record.addHeadersBuilder().setName(header.name().toStringUtf8());
-            if (header.value() != null) copy.setValue(header.value());
+            var copy = Header.newBuilder().setName(header.name().toStringUtf8());
+            if (header.value() != null) copy.setValue(reader.detached(header.value()));
+            record.addHeaders(copy);
         }
         return record.build();
     }

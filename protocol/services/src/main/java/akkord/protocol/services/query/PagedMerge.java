@@ -135,6 +135,7 @@ final class PagedMerge {
             cursor.pageRecords = Math.min(fitting, cursor.pageRecords * 4);
         }
         requeue(cursor);
+        dropExcess();
     }
 
     /** The records whose turn has come, and the progress of the pages that are finished; it may have neither. */

@@ -1,6 +1,7 @@
 package akkord.protocol.services.query;
 
 import akka.NotUsed;
+import akka.actor.typed.javadsl.Adapter;
 import akka.grpc.GrpcServiceException;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
@@ -11,6 +12,9 @@ import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.time.SpareTime;
 import io.grpc.Status;
@@ -26,6 +30,9 @@ import java.util.stream.IntStream;
 
 /** Takes queries, has each partition looked through, and gives what is found in one stream. */
 public final class QueryService implements Query {
+
+    /** What an unpaged merge may hold for each partition: two records of the default maximum size. */
+    private static final long SORTED_PARTITION_BYTES = 2 << 20;
 
     private final QueryContext context;
     private final SpareTime spareTime = new SpareTime();
@@ -95,9 +102,17 @@ public final class QueryService implements Query {
 
     private Source<QueryResponse, NotUsed> together(
             QueryRequest in, List<TopicPartition> partitions, PartitionSource source) {
+        return Source.fromMaterializer((materializer, attributes) ->
+                        together(in, partitions, source, NodeMemory.of(Adapter.toTyped(materializer.system()))))
+                .mapMaterializedValue(ignored -> NotUsed.getInstance());
+    }
+
+    private Source<QueryResponse, NotUsed> together(
+            QueryRequest in, List<TopicPartition> partitions, PartitionSource source, MemoryBudget memory) {
         QuerySettings settings = context.settings();
-        if (in.getNewestFirst() && partitions.size() > settings.sortedPartitionsMax())
-            return PagedQuery.source(in, partitions, source, settings);
+        long affordable = Math.max(1, memory.available(Pool.IN_FLIGHT) / 2 / SORTED_PARTITION_BYTES);
+        if (in.getNewestFirst() && partitions.size() > Math.min(settings.sortedPartitionsMax(), affordable))
+            return PagedQuery.source(in, partitions, source, settings, memory);
         List<Source<QueryResponse, NotUsed>> each = partitions.stream()
                 .map(partition -> source.of(partition, in, settings.leaderWithin()))
                 .toList();

@@ -47,6 +47,7 @@ public final class Call {
     private final @Nullable String clientId;
     private final int bodyAt;
     private final int elements;
+    private final boolean isListing;
     private final String metricName;
     private final long readNanos = System.nanoTime();
     private final AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
@@ -70,6 +71,7 @@ public final class Call {
         this.clientId = decoded.header().clientId();
         this.bodyAt = decoded.bodyAt();
         this.elements = decoded.elements();
+        this.isListing = Listings.isListing(kind.key(), version, decoded.body());
         this.metricName = RequestTimes.name(kind.key(), decoded.body());
     }
 
@@ -288,6 +290,10 @@ public final class Call {
 
     int elements() {
         return elements;
+    }
+
+    boolean isListing() {
+        return isListing;
     }
 
     void throttle(@Nullable ThrottledCall by) {

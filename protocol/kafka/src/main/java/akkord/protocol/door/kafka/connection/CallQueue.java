@@ -29,6 +29,7 @@ final class CallQueue {
     private final ArrayDeque<Call> underWay = new ArrayDeque<>();
     private long requestBytesUnderWay;
     private long requestElementsUnderWay;
+    private int listingsUnderWay;
     private long regionBytesUnsent;
     private long bufferBytesUnsent;
     private long sentBytes;
@@ -60,6 +61,7 @@ final class CallQueue {
         return underWay.size() < settings.requestsUnderWayMax()
                 && requestBytesUnderWay < settings.requestBytesUnderWayMax()
                 && requestElementsUnderWay < settings.requestElementsMax()
+                && listingsUnderWay < Listings.UNDER_WAY_MAX
                 && maySend();
     }
 
@@ -72,6 +74,7 @@ final class CallQueue {
         underWay.add(call);
         requestBytesUnderWay += call.frameBytes();
         requestElementsUnderWay += call.elements();
+        if (call.isListing()) listingsUnderWay++;
     }
 
     boolean isEmpty() {
@@ -110,6 +113,7 @@ final class CallQueue {
             Call head = underWay.remove();
             requestBytesUnderWay -= head.frameBytes();
             requestElementsUnderWay -= head.elements();
+            if (head.isListing()) listingsUnderWay--;
             written |= conclude(head);
         }
         return written;

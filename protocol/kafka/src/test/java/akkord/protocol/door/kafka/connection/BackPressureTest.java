@@ -87,6 +87,20 @@ class BackPressureTest {
     }
 
     @Test
+    void pipelinedRequestsForAllTopicsAreHandledTwoAtATime() {
+        try (EmbeddedConnection client = connect()) {
+            for (int i = 0; i < 5; i++)
+                client.receive(EmbeddedConnection.request(
+                        ApiKeys.METADATA, VERSION, i, new MetadataRequestData().setTopics(null)));
+            for (int expected : new int[] {2, 2, 1}) {
+                assertThat(held).hasSize(expected);
+                answerAll(client, 10);
+            }
+            for (int i = 0; i < 5; i++) assertThat(client.answered()).isEqualTo(i);
+        }
+    }
+
+    @Test
     void whenAllTogetherHaveTooMuchEachSendsOneAnswerAtATimeUntilThereIsRoomAgain() {
         try (EmbeddedConnection stalled = connect();
                 EmbeddedConnection client = connect()) {
