@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND")
 public final class AkkordCommand implements Runnable {
 
-    /** In the order of the help. {@link Main} adds them, as a start reads none but its own. */
+    /** In the order of the help text. {@link Main} adds them, so that {@code start} need not load the others. */
     static final List<Class<?>> SUBCOMMANDS = List.of(
             StartCommand.class,
             StopCommand.class,

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code akkord local}: a cluster on this machine, a process a node, until it is told to stop. */
+/** {@code akkord local}: runs a cluster on this machine, one process per node, until it is stopped. */
 @Command(
         name = "local",
         description = "Run several nodes on this machine as one cluster, for trying things out, until stopped.",
@@ -46,7 +46,7 @@ public final class LocalCommand implements Callable<Integer> {
     private static final int NODES_MAX = 20;
     private static final int STOP_SECONDS_MAX = 60;
 
-    /** Of a topic that does not say how many: as many as a cluster for real work has. */
+    /** The setting for the default replication factor, which is set as in a production cluster. */
     private static final String REPLICAS = "broker.default.replication.factor";
 
     private static final int REPLICAS_MAX = 3;
@@ -150,7 +150,7 @@ public final class LocalCommand implements Callable<Integer> {
             command.addAll(List.of("--config", config.toAbsolutePath().toString()));
         if (number > 1) command.addAll(List.of("--join", "127.0.0.1:" + clusterPort));
         command.add("-D" + REPLICAS + "=" + Math.min(nodes, REPLICAS_MAX));
-        // these win: they come later
+        // the user's settings come later, so they override the default
         properties.forEach((key, value) -> command.add("-D" + key + "=" + value));
         return command;
     }
@@ -175,7 +175,7 @@ public final class LocalCommand implements Callable<Integer> {
         out.flush();
     }
 
-    /** The nodes go on without one that ends; when the last one has, there is nothing left to do. */
+    /** Waits until all node processes have exited. The cluster keeps running when a single node exits. */
     private int awaitEnd(PrintWriter out) throws InterruptedException {
         List<CompletableFuture<Void>> ends = new ArrayList<>();
         for (LocalNode node : running)
@@ -194,7 +194,7 @@ public final class LocalCommand implements Callable<Integer> {
         return 1;
     }
 
-    /** When this process ends; by a signal, all was well: what the nodes' ends look like, once told to, does not count. */
+    /** The shutdown hook: stops all nodes. After a signal the exit code is 0, whatever the nodes' exit codes are. */
     private void stopAll(PrintWriter out) {
         stopping = true;
         boolean wasWell = !failed && !running.isEmpty();

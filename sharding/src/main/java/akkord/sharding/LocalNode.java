@@ -19,7 +19,7 @@ final class LocalNode {
 
     private static final String READY = "akkord: node ";
 
-    /** How a line ends that says what takes long before the first start of a build. */
+    /** The suffix of a line that announces a slow step before the first start of a build. */
     private static final String TAKES_LONG = " ...";
 
     private final int number;
@@ -35,8 +35,8 @@ final class LocalNode {
     }
 
     /**
-     * @param command of the process; its log is appended to {@code log}
-     * @param remarks told what keeps the node from starting soon
+     * @param command the command line of the process, whose output is appended to {@code log}
+     * @param remarks receives the lines that announce a slow start
      */
     static LocalNode start(int number, List<String> command, Path log, Consumer<String> remarks) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -75,7 +75,7 @@ final class LocalNode {
         return log;
     }
 
-    /** Completes with the line that says so; fails with the last line of its log when it ends before. */
+    /** Completes with the node's ready line. Fails with the last log line if the process exits first. */
     CompletableFuture<String> ready() {
         return ready;
     }
@@ -88,7 +88,7 @@ final class LocalNode {
         process.destroy();
     }
 
-    /** Null when it has not ended within that time. */
+    /** Returns the exit code, or null on timeout. */
     @Nullable
     Integer awaitEnd(long seconds) throws InterruptedException {
         return process.waitFor(seconds, TimeUnit.SECONDS) ? process.exitValue() : null;

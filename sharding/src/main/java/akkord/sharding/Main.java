@@ -5,10 +5,7 @@ import akkord.sharding.cli.output.StandardOutput;
 import java.util.List;
 import picocli.CommandLine;
 
-/**
- * Where the program begins. Exit codes, for every command: 0 done, 1 it failed, 2 the command line or the
- * configuration is wrong.
- */
+/** The entry point. Exit codes of every command: 0 success, 1 failure, 2 wrong command line or configuration. */
 public final class Main {
 
     static final long STARTED_MILLIS = System.currentTimeMillis();
@@ -20,7 +17,7 @@ public final class Main {
         if (starts) NameCache.shorten();
         if (starts) Preload.begin();
         int exitCode = starts ? commandLine(List.of(StartCommand.class)).execute(args) : run(args);
-        // A node ends by the signal that stops it, long after `start` has returned.
+        // A node keeps running after `start` returns, until a signal stops it.
         if (exitCode != StartCommand.RUNNING) System.exit(exitCode);
     }
 
@@ -30,7 +27,7 @@ public final class Main {
         return output.end(commandLine.execute(args), commandLine.getErr());
     }
 
-    /** The one that is named; all of them for help, suggestions and completion. */
+    /** The subcommands to load: only the named one, or all for help, suggestions and completion. */
     private static List<Class<?>> neededFor(String[] args) {
         for (Class<?> command : AkkordCommand.SUBCOMMANDS)
             if (args.length > 0
@@ -39,12 +36,18 @@ public final class Main {
         return AkkordCommand.SUBCOMMANDS;
     }
 
-    /** Every command; what it prints goes where {@link CommandLine#setOut} says, and records to {@link System#out}. */
+    /**
+     * A command line with all commands. Text goes to the writer of {@link CommandLine#setOut}, records to {@link
+     * System#out}.
+     */
     public static CommandLine commandLine() {
         return commandLine(AkkordCommand.SUBCOMMANDS);
     }
 
-    /** Reading the annotations of every command costs a start a tenth of its time; it needs one of them. */
+    /**
+     * Takes the subcommands as a parameter because reading the annotations of all of them costs a tenth of the startup
+     * time.
+     */
     private static CommandLine commandLine(List<Class<?>> subcommands) {
         CommandLine akkord = new CommandLine(new AkkordCommand());
         subcommands.forEach(akkord::addSubcommand);

@@ -6,8 +6,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
 /**
- * Loads every class of the program, without running any of it. One node alone uses a part of them only: what it does as a
- * follower, or when another node stops or dies, it would otherwise read from jars in the moment others wait for it.
+ * Loads every class of the program without initializing it. A single node uses only some of them. The others
+ * (following, failover) would otherwise be read from the jars at the moment when other nodes wait for this one.
  */
 final class OwnClasses {
 
@@ -16,7 +16,7 @@ final class OwnClasses {
 
     private OwnClasses() {}
 
-    /** How many there are. */
+    /** Returns the number of classes loaded. */
     static int load() throws IOException {
         int count = 0;
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

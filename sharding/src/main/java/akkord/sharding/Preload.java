@@ -7,8 +7,9 @@ import com.typesafe.config.ConfigFactory;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does beside the main thread what a start needs anyway and what needs nothing before: the libraries' default
- * settings (read once for each class loader), the logging, and what the first connection would wait for. Whoever needs one of them meanwhile waits for it.
+ * Runs independent startup work on background threads: reading the libraries' default settings (cached per class
+ * loader), initializing logging, and loading the gRPC server's classes. A thread that needs one of these meanwhile
+ * blocks until it is ready.
  */
 final class Preload {
 
@@ -22,8 +23,8 @@ final class Preload {
     }
 
     /**
-     * What is logged before the logging is there is kept and logged then; SLF4J would say so on standard error, between
-     * the sentences that are meant for a person. Its errors it still says.
+     * Silences SLF4J's notice on standard error that it replays events logged during its initialization. SLF4J's errors
+     * are still printed.
      */
     private static void quietWhileLoggingBegins() {
         System.getProperties().putIfAbsent("slf4j.internal.verbosity", "ERROR");
@@ -34,7 +35,7 @@ final class Preload {
             ConfigFactory.defaultReferenceUnresolved(LibraryDefaults.loader());
             ConfigFactory.defaultReference(LibraryDefaults.loader());
         } catch (ConfigException e) {
-            // The main thread meets the same and says it in its own words.
+            // The main thread gets the same error and reports it.
             LoggerFactory.getLogger(Preload.class).debug("the defaults cannot be read", e);
         }
     }

@@ -27,8 +27,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Runs a node and the main commands once and ends, so that the JVM can archive the classes they need; the
- * script calls it after a build. Not for people.
+ * Runs a node and the main commands once, so that the JVM can archive the classes they need. The launcher script calls
+ * it after a build; it is not meant for users.
  */
 @Command(name = "rehearse", hidden = true, description = "Run everything once, for the archive of classes.")
 public final class RehearseCommand implements Callable<Integer> {
@@ -37,7 +37,7 @@ public final class RehearseCommand implements Callable<Integer> {
 
     private static final int SECOND = 2;
 
-    /** How long, all told, the second node may take until it votes in the journal: 10 s. */
+    /** Tries and pause while waiting for the second node to become a journal voter: 10 s in total. */
     private static final int VOTES_TRIES = 100;
 
     private static final long VOTES_PAUSE_NANOS = 100_000_000;
@@ -70,8 +70,8 @@ public final class RehearseCommand implements Callable<Integer> {
     }
 
     /**
-     * A second node joins, runs the controller, leads a partition and hands both over: a node's first time must not keep
-     * clients waiting. Where that fails, on a machine that is too busy, the archive is worth having all the same.
+     * Starts a second node that runs the controller, leads a partition and hands both over, so that a node's first real
+     * handover does not stall clients. A failure, as on a busy machine, is only logged: the archive is still useful.
      */
     private static void handOver(Node node, Path folder) {
         try {

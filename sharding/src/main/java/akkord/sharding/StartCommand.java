@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code akkord start}: runs a node in this process until it is told to stop. */
+/** {@code akkord start}: runs a node in this process until it is stopped. */
 @Command(
         name = StartCommand.NAME,
         description = "Run a node until it is stopped (Ctrl-C or SIGTERM).",
@@ -41,7 +41,7 @@ public final class StartCommand implements Callable<Integer> {
 
     static final String NAME = "start";
 
-    /** Not an exit code: the node runs on, {@code main} must not end the JVM. */
+    /** Not an exit code: the node keeps running, so {@code main} must not exit the JVM. */
     static final int RUNNING = -1;
 
     private static final int FAILED = 1;
@@ -105,7 +105,7 @@ public final class StartCommand implements Callable<Integer> {
         }
     }
 
-    /** A sentence for a person; what led to it only for those who asked for it. */
+    /** Prints the error message. The stack trace is logged only at debug level. */
     private static int refused(StopBySignal stop, RuntimeException why, int exitCode) {
         stop.cancel();
         String message = String.valueOf(why.getMessage());
@@ -120,7 +120,7 @@ public final class StartCommand implements Callable<Integer> {
         if (property != null) return Path.of(property);
         String home = System.getProperty("program.home");
         if (home == null) return null;
-        // in a package, in a checkout
+        // the location in an installed package, then in a source checkout
         for (Path file : List.of(Path.of(home, "conf", "application.conf"), Path.of(home, "application.conf")))
             if (Files.exists(file)) return file;
         return null;
@@ -140,7 +140,7 @@ public final class StartCommand implements Callable<Integer> {
         return all;
     }
 
-    /** Whatever is in them, also commas. */
+    /** Formats a HOCON list. Items are quoted, so they may contain commas. */
     private static String list(List<String> items) {
         return items.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(",", "[", "]"));
     }
@@ -149,7 +149,10 @@ public final class StartCommand implements Callable<Integer> {
         if (value != null) into.add(new SettingOverride(key, value, flag));
     }
 
-    /** Since the script was called, if it told; the JVM's own idea of its start may be seconds off in a container. */
+    /**
+     * The time since the launcher script started, if it passed that. The JVM's own start time may be seconds off in a
+     * container.
+     */
     private static Duration sinceStart() {
         return Duration.ofMillis(
                 System.currentTimeMillis() - Long.getLong("program.started-millis", Main.STARTED_MILLIS));

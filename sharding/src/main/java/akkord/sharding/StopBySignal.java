@@ -4,8 +4,8 @@ import akkord.sharding.node.LastingNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns SIGTERM and SIGINT into an orderly stop with exit code 0. The JVM itself would end with 143; a stop
- * that was asked for and went well is no failure, so the hook ends the process itself.
+ * Turns SIGTERM and SIGINT into an orderly stop with exit code 0. The JVM would exit with 143, so the shutdown hook
+ * halts the process itself.
  */
 final class StopBySignal {
 
@@ -21,19 +21,19 @@ final class StopBySignal {
         return stop;
     }
 
-    /** There is a node to stop now. If it ends by itself the process ends too, as a failure. */
+    /** Registers the node to stop. If the node ends by itself, the process exits with code 1. */
     void running(LastingNode started) {
         node = started;
         started.ended().thenAccept(why -> {
             if (cancelled) return;
             cancelled = true;
             System.err.println("akkord: " + why);
-            // not from a thread of the node that has just ended: it must not wait for itself
+            // exit on a new thread: a thread of the ended node would wait for its own shutdown
             new Thread(() -> System.exit(1), "end").start();
         });
     }
 
-    /** The JVM ends for another reason, with its own exit code. */
+    /** Disables the hook, because the JVM is exiting for another reason with its own exit code. */
     void cancel() {
         cancelled = true;
     }

@@ -1,6 +1,6 @@
 /**
- * The command {@code akkord}: its root, and {@code start}. Knows the command line (`cli`) and the node
- * (`node`); nothing in the other packages knows this one.
+ * The root command {@code akkord}, and {@code start}. Depends on {@code cli} and {@code node}; no other package depends
+ * on this one.
  */
 @NullMarked
 package akkord.sharding;

@@ -13,7 +13,7 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 
-/** Creates, describes and deletes topics, and makes any other call of the gRPC services. Any thread; one call at a time. */
+/** Creates, describes and deletes topics, and makes any other gRPC call. Thread-safe; calls run one at a time. */
 public final class Admin implements AutoCloseable {
 
     private final Failover cluster;
@@ -22,12 +22,12 @@ public final class Admin implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    /** With the cluster's default replication factor and settings. */
+    /** Creates a topic with the cluster's default replication factor and settings. */
     public boolean createTopic(String name, int partitions) throws InterruptedException {
         return createTopic(name, partitions, 0, Map.of());
     }
 
-    /** @return false if the topic exists; it stays as it is then */
+    /** @return false if the topic already exists; it is left unchanged */
     public boolean createTopic(String name, int partitions, int replicationFactor, Map<String, String> settings)
             throws InterruptedException {
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
@@ -60,7 +60,7 @@ public final class Admin implements AutoCloseable {
                 .getTopic();
     }
 
-    /** Any unary call of {@link Methods}. If its answer is lost it is made again, at another node. */
+    /** Makes any unary call of {@link Methods}. If the response is lost, the call is retried on another node. */
     public synchronized <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
         return cluster.call(method, request);
     }

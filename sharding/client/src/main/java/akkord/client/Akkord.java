@@ -24,7 +24,7 @@ import java.util.Map;
  */
 public final class Akkord {
 
-    /** Longer than a cluster takes to begin anew. */
+    /** Longer than a cluster takes to re-form. */
     private static final Duration RETRY_FOR = Duration.ofMinutes(2);
 
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
@@ -59,12 +59,12 @@ public final class Akkord {
         return new Akkord(addresses, security, retryFor, compression);
     }
 
-    /** How long after a first failure other nodes are tried. Default 2 minutes. */
+    /** Sets how long the client retries on other nodes after the first failure. Default 2 minutes. */
     public Akkord withRetryFor(Duration retryFor) {
         return new Akkord(addresses, security, retryFor, compression);
     }
 
-    /** How the nodes compress the batches that they make of producers' records. */
+    /** Sets the compression that nodes apply when they batch a producer's records. */
     public Akkord withCompression(Compression compression) {
         return new Akkord(addresses, security, retryFor, compression);
     }
@@ -77,14 +77,15 @@ public final class Akkord {
         return open(cluster -> new Producer(cluster, new RoundWriter(cluster, compression)));
     }
 
-    /** With transactions of at most a minute. */
+    /** Opens a transactional producer with a transaction timeout of one minute. */
     public TransactionalProducer transactionalProducer(String transactionalId) throws InterruptedException {
         return transactionalProducer(transactionalId, TRANSACTION_TIMEOUT);
     }
 
     /**
-     * @param transactionalId the same after a restart: an earlier producer with it is fenced, and its open transaction aborted
-     * @param timeout from its first record on, after which the cluster aborts a transaction
+     * @param transactionalId must stay the same across restarts: an earlier producer with this id is fenced and its
+     *     open transaction aborted
+     * @param timeout the cluster aborts a transaction this long after its first record
      */
     public TransactionalProducer transactionalProducer(String transactionalId, Duration timeout)
             throws InterruptedException {
@@ -92,12 +93,12 @@ public final class Akkord {
                 new TransactionalProducer(cluster, new RoundWriter(cluster, compression), transactionalId, timeout));
     }
 
-    /** Of all partitions; those that are added later are read from their beginning. */
+    /** Opens a consumer of all partitions. Partitions that are added later are read from their beginning. */
     public TopicConsumer topicConsumer(String topic, From from) throws InterruptedException {
         return open(cluster -> new TopicConsumer(cluster, topic, Map.of(), from));
     }
 
-    /** Of these partitions only. */
+    /** Opens a consumer of the given partitions only. */
     public TopicConsumer topicConsumer(String topic, Map<Integer, From> partitions) throws InterruptedException {
         if (partitions.isEmpty()) throw new IllegalArgumentException("Name at least one partition of " + topic + ".");
         return open(cluster -> new TopicConsumer(cluster, topic, partitions, From.earliest()));

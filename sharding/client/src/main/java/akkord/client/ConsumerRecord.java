@@ -54,7 +54,7 @@ public final class ConsumerRecord {
         return content.hasKey() ? content.getKey().toStringUtf8() : null;
     }
 
-    /** Null of a tombstone. */
+    /** Null for a tombstone. */
     public byte @Nullable [] value() {
         return content.hasValue() ? content.getValue().toByteArray() : null;
     }
@@ -63,7 +63,7 @@ public final class ConsumerRecord {
         return content.hasValue() ? content.getValue().toStringUtf8() : null;
     }
 
-    /** In their order. */
+    /** The headers, in the order in which they were written. */
     public List<Header> headers() {
         return content.getHeadersList();
     }
@@ -77,17 +77,17 @@ public final class ConsumerRecord {
                 .map(header -> header.getValue().toStringUtf8());
     }
 
-    /** How often a queue has delivered it, this time included; 0 if it is not from a queue. */
+    /** How often a queue has delivered this record, including this time; 0 if it is not from a queue. */
     public int deliveryCount() {
         return deliveryCount;
     }
 
-    /** The {@link MemberStream#session} in which a queue has delivered it. */
+    /** The {@link MemberStream#session} in which a queue delivered this record. */
     int session() {
         return session;
     }
 
-    /** Its position, never its content. */
+    /** Shows the record's position, never its content. */
     @Override
     public String toString() {
         return topic() + "-" + partition() + "@" + offset();

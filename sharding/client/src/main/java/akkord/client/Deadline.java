@@ -3,7 +3,7 @@ package akkord.client;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The end of a wait, by the monotonic clock. A wait of any length may be asked for. */
+/** A deadline on the monotonic clock. Very long durations do not overflow. */
 record Deadline(long startNanos, long lengthNanos) {
 
     static Deadline after(Duration length) {

@@ -16,12 +16,12 @@ final class Failover implements AutoCloseable {
 
     static final System.Logger LOG = System.getLogger("akkord.client");
 
-    /** A little more than a node itself waits for replicas or for a new leader. */
+    /** The response timeout: slightly longer than a node waits for replicas or for a new leader. */
     static final Duration ANSWER_WITHIN = Duration.ofSeconds(35);
 
     private static final long RETRY_PAUSE_MILLIS = 200;
 
-    /** Nodes join, and all that were known at first may be replaced while a client runs. */
+    /** How often the node list is refreshed. All initially known nodes may be replaced while a client runs. */
     private static final Duration LEARN_EVERY = Duration.ofSeconds(30);
 
     private final Servers servers;
@@ -32,7 +32,7 @@ final class Failover implements AutoCloseable {
     private boolean hasReauthenticated;
     private boolean closed;
 
-    /** Connects at once and tries each address once, so that a wrong address or password is not waited for. */
+    /** Connects immediately and tries each address once, so that a wrong address or password fails fast. */
     Failover(Servers servers, Duration retryFor) throws InterruptedException {
         this.servers = servers;
         this.retryFor = retryFor;
@@ -45,7 +45,7 @@ final class Failover implements AutoCloseable {
         return node;
     }
 
-    /** Now and then asks which nodes there are. For where nothing is lost by an interrupt. */
+    /** Refreshes the node list if that is due. Call it only where an interrupt loses no data. */
     void keepUp() throws InterruptedException {
         if (node == null || !learnAgain.isOver()) return;
         try {
@@ -56,7 +56,7 @@ final class Failover implements AutoCloseable {
         learnAgain = Deadline.after(LEARN_EVERY);
     }
 
-    /** A call that may be made twice. */
+    /** Makes a call with retries, so the call must be safe to repeat. */
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
         keepUp();
         while (true) {
@@ -70,19 +70,19 @@ final class Failover implements AutoCloseable {
         }
     }
 
-    /** Ends an outage: the next failure has all of its time for retries. */
+    /** Ends an outage: the next failure gets the full retry period. */
     void succeeded() {
         hasReauthenticated = false;
         giveUp = null;
     }
 
     /**
-     * Prepares another attempt, at another node if there is one.
+     * Prepares a retry, on another node if there is one.
      *
-     * @throws ServerRefusedException {@code why}, if no node would answer otherwise or the time for retries is over
+     * @throws ServerRefusedException {@code why}, if the error is not retriable or the retry period is over
      */
     void failed(ServerRefusedException why) throws InterruptedException {
-        // a stream ends when its token does; the next call has a new one
+        // a stream ends when its token expires; the next call gets a new token
         if (why.code() == Status.Code.UNAUTHENTICATED && !hasReauthenticated) {
             hasReauthenticated = true;
             return;
@@ -100,7 +100,7 @@ final class Failover implements AutoCloseable {
         TimeUnit.MILLISECONDS.sleep(RETRY_PAUSE_MILLIS);
     }
 
-    /** The next answer of a stream that owes one. */
+    /** Waits for the next response on a stream that has an outstanding request. */
     static <R> R awaitAnswer(AnswerStream<?, R> stream) throws InterruptedException {
         if (!stream.awaitNext(ANSWER_WITHIN.toNanos()))
             throw new ServerRefusedException(
@@ -111,7 +111,7 @@ final class Failover implements AutoCloseable {
         return answer;
     }
 
-    /** As {@link #awaitAnswer}, of a stream that may be silent: null at the deadline. */
+    /** Like {@link #awaitAnswer}, for a stream that may be idle. Returns null on timeout. */
     static <R> @Nullable R pollAnswer(AnswerStream<?, R> stream, long nanos) throws InterruptedException {
         return stream.hasNext() || stream.awaitNext(nanos) ? awaitAnswer(stream) : null;
     }

@@ -14,7 +14,7 @@ public final class From {
         this.start = start.build();
     }
 
-    /** The oldest record that is kept. */
+    /** The oldest retained record. */
     public static From earliest() {
         return new From(Start.newBuilder().setEarliest(Earliest.getDefaultInstance()));
     }

@@ -8,12 +8,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers that one poll takes behind its first. Answers are small while records trickle in, and wait in the connection's buffers:
- * a consumer that took one in each poll, and spent longer on it than the next took to come, would never catch up.
+ * Takes the responses that follow the first one in a poll. While records trickle in, responses are small and queue up
+ * in the connection's buffers. A consumer that took only one per poll, and processed it more slowly than they arrive,
+ * would never catch up.
  */
 final class FurtherAnswers {
 
-    /** What gRPC takes to hand over an answer that has arrived. */
+    /** The time gRPC needs to hand over a response that has already arrived. */
     private static final Duration NEXT_WITHIN = Duration.ofMillis(1);
 
     private static final int COUNT_MAX = 200;
@@ -22,7 +23,10 @@ final class FurtherAnswers {
     private int count;
     private long bytes;
 
-    /** Null where the poll is to end. Throws nothing, as the poll holds records: the next one meets a failure or an interrupt. */
+    /**
+     * Returns null when the poll should end. Never throws, because the poll already holds records; the next poll sees
+     * the failure or interrupt.
+     */
     <R extends MessageLite> @Nullable R next(@Nullable AnswerStream<?, R> stream) {
         if (stream == null || count >= COUNT_MAX || bytes >= BYTES_MAX) return null;
         try {

@@ -33,7 +33,10 @@ public final class GroupConsumer implements AutoCloseable {
         member = new MemberStream(cluster, subscription.join(Delivery.DELIVERY_AT_LEAST_ONCE), this::losePartitions);
     }
 
-    /** The next records, or none if none come in that time. The member joins its group, and gives up partitions, only here. */
+    /**
+     * Returns the next records, or none on timeout. The member joins its group and gives up partitions only in this
+     * method.
+     */
     public List<ConsumerRecord> poll(Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         List<ConsumerRecord> records = new ArrayList<>();
@@ -62,9 +65,9 @@ public final class GroupConsumer implements AutoCloseable {
     }
 
     /**
-     * Commits all that was polled, and waits for the answer.
+     * Commits the offsets of all polled records and waits for the response.
      *
-     * @return false if some of it may be read again, because the group has rebalanced or the node has gone away; go on polling
+     * @return false if some records may be read again, because the group rebalanced or the node went away; keep polling
      */
     public boolean commit() throws InterruptedException {
         if (!uncommitted.isEmpty())
@@ -79,7 +82,7 @@ public final class GroupConsumer implements AutoCloseable {
         return isWhole;
     }
 
-    /** Has the group read again what this member has not committed. That takes a rebalance. */
+    /** Makes the group reread the records that this member has not committed. Causes a rebalance. */
     public void rewind() {
         member.endSession();
         hasLostPositions = false;
@@ -118,7 +121,7 @@ public final class GroupConsumer implements AutoCloseable {
                 .build();
     }
 
-    /** By a transaction. */
+    /** Notes that a transaction has committed the polled offsets. */
     void committed() {
         uncommitted.clear();
     }

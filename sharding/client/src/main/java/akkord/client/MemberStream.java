@@ -22,7 +22,7 @@ final class MemberStream implements AutoCloseable {
     private final JoinConsumers join;
     private final Runnable onSessionEnd;
 
-    /** Answers that came while a commit was waited for, or behind the records of a poll. */
+    /** Responses that arrived while waiting for a commit, or after the records of a poll. */
     private final Deque<ConsumeResponse> backlog = new ArrayDeque<>();
 
     private @Nullable AnswerStream<ConsumeRequest, ConsumeResponse> stream;
@@ -43,7 +43,7 @@ final class MemberStream implements AutoCloseable {
         return session;
     }
 
-    /** Null at the deadline. */
+    /** Returns the next response, or null at the deadline. */
     @Nullable
     ConsumeResponse poll(Deadline deadline) throws InterruptedException {
         if (!backlog.isEmpty()) return backlog.remove();
@@ -61,7 +61,10 @@ final class MemberStream implements AutoCloseable {
         return null;
     }
 
-    /** The next answer if it has come already and is of that kind. A backlog that is not emptied so would grow with each commit. */
+    /**
+     * Returns the next response if it has already arrived and is of the given kind. Without this the backlog would grow
+     * with each commit.
+     */
     @Nullable
     ConsumeResponse pollMore(ConsumeResponse.SayCase kind, FurtherAnswers further) {
         ConsumeResponse arrived = backlog.isEmpty() ? further.next(stream) : null;
@@ -92,7 +95,7 @@ final class MemberStream implements AutoCloseable {
         stream.say(request.build());
     }
 
-    /** @return whether the commits and acknowledgements that were unanswered are known to be persisted */
+    /** @return whether all outstanding commits and acknowledgements are known to be persisted */
     boolean awaitCommits() throws InterruptedException {
         boolean persisted = true;
         try {
@@ -110,7 +113,7 @@ final class MemberStream implements AutoCloseable {
         }
     }
 
-    /** The next poll joins again. */
+    /** Closes the stream. The next poll rejoins the group. */
     void endSession() {
         if (stream != null) stream.close();
         stream = null;
@@ -120,7 +123,7 @@ final class MemberStream implements AutoCloseable {
         onSessionEnd.run();
     }
 
-    /** Leaves the group, after the node has taken all that was said. */
+    /** Leaves the group after the node has processed all requests sent so far. */
     @Override
     public void close() {
         try {

@@ -2,10 +2,10 @@ package akkord.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A record that a producer has taken, and its acknowledgement. */
+/** A record that a producer has accepted, and the future of its acknowledgement. */
 record PendingRecord(ProducerRecord record, CompletableFuture<RecordMetadata> acknowledgement) {
 
-    /** About what the objects of one take, so that empty records fill a buffer too. */
+    /** The approximate heap overhead per record, so that empty records also fill the buffer. */
     private static final int OVERHEAD_BYTES = 160;
 
     int bytes() {

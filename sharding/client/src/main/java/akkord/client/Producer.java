@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records, acknowledged by all in-sync replicas. Records that are sent while a request is in flight share the next one.
- * Any thread.
+ * Writes records, acknowledged by all in-sync replicas. Records that are sent while a request is in flight are batched
+ * into the next one. Thread-safe.
  *
- * <p>A change of leader writes nothing twice. If the producer's own node goes away, or cannot get records acknowledged in time, they
- * are sent to another one and may be stored twice; a {@link TransactionalProducer} stores them once.
+ * <p>A leader change causes no duplicates. If the producer's own node goes away, or cannot get records acknowledged in
+ * time, they are resent to another node and may be stored twice; a {@link TransactionalProducer} stores them once.
  */
 public final class Producer implements AutoCloseable {
 
@@ -32,9 +32,10 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Takes a record, and waits only while 32 MiB of earlier ones are unsent.
+     * Buffers a record for sending. Blocks only while 32 MiB of earlier records are unsent.
      *
-     * @return completed on the producer's thread, which must not be blocked; fails with a {@link ServerRefusedException}
+     * @return completed on the producer's thread, which must not be blocked; fails with a {@link
+     *     ServerRefusedException}
      */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) throws InterruptedException {
         if (!isCallback()) buffer.awaitRoom();
@@ -95,7 +96,7 @@ public final class Producer implements AutoCloseable {
             writer.write(round);
             buffer.completed(round.size());
         } catch (ServerRefusedException refused) {
-            // else every round of a full buffer would wait as long again
+            // fail the buffered records too, or each of their rounds would wait out the retry period again
             List<PendingRecord> behind = Servers.isAway(refused) ? buffer.takeAll() : List.of();
             fail(round, refused);
             fail(behind, refused);

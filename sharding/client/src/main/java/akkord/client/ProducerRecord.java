@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A record to write. Immutable: arrays are copied, and each {@code with} gives another record. Text is UTF-8. */
 public final class ProducerRecord {
 
-    /** What the records of one request have in common. A null partition is chosen by the node. */
+    /** The topic and partition of one request. If the partition is null, the node chooses it. */
     record Destination(String topic, @Nullable Integer partition) {}
 
     private final Destination destination;
@@ -63,12 +63,12 @@ public final class ProducerRecord {
         return withHeader(name, value.getBytes(UTF_8));
     }
 
-    /** Instead of the time of its arrival at the node. */
+    /** Sets the timestamp. The default is the time at which the record arrives at the node. */
     public ProducerRecord withTimestamp(Instant timestamp) {
         return new ProducerRecord(destination, content.toBuilder().setTimestampMs(timestamp.toEpochMilli()));
     }
 
-    /** Whatever its key is. */
+    /** Sets the partition, regardless of the key. */
     public ProducerRecord withPartition(int partition) {
         return new ProducerRecord(new Destination(destination.topic(), partition), content.toBuilder());
     }

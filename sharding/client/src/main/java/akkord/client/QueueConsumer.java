@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A member of a queue (a share group): each record goes to one member, which acknowledges it. A record that is not acknowledged
- * before its lock or the member ends is delivered again. Acknowledgements are sent by the next poll, commit or close. Used by one
- * thread; interrupt it to end a poll.
+ * A member of a queue (a share group): each record goes to one member, which acknowledges it. A record is redelivered
+ * if its lock expires or the member leaves before it is acknowledged. Acknowledgements are sent by the next poll,
+ * commit or close. Used by one thread; interrupt it to end a poll.
  */
 public final class QueueConsumer implements AutoCloseable {
 
@@ -35,7 +35,7 @@ public final class QueueConsumer implements AutoCloseable {
         member = new MemberStream(cluster, subscription.join(Delivery.DELIVERY_QUEUE), unsent::clear);
     }
 
-    /** The next records, or none if none come in that time. */
+    /** Returns the next records, or none on timeout. */
     public List<ConsumerRecord> poll(Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         sendAcknowledgements();
@@ -65,22 +65,22 @@ public final class QueueConsumer implements AutoCloseable {
         }
     }
 
-    /** It is done. */
+    /** Acknowledges the record as processed. */
     public void accept(ConsumerRecord record) {
         acknowledge(record, Outcome.OUTCOME_ACCEPT);
     }
 
-    /** It is delivered again, to any member, up to the group's {@code share.delivery.count.limit}. */
+    /** Releases the record for redelivery to any member, up to the group's {@code share.delivery.count.limit}. */
     public void release(ConsumerRecord record) {
         acknowledge(record, Outcome.OUTCOME_RELEASE);
     }
 
-    /** It is not delivered again, and goes to the group's dead-letter topic if there is one. */
+    /** Rejects the record. It is not redelivered, and goes to the group's dead-letter topic if there is one. */
     public void reject(ConsumerRecord record) {
         acknowledge(record, Outcome.OUTCOME_REJECT);
     }
 
-    /** Its lock begins anew. Sent at once. */
+    /** Renews the record's lock. The request is sent immediately. */
     public void renew(ConsumerRecord record) {
         acknowledge(record, Outcome.OUTCOME_RENEW);
         sendAcknowledgements();
@@ -89,22 +89,26 @@ public final class QueueConsumer implements AutoCloseable {
     private void acknowledge(ConsumerRecord record, Outcome outcome) {
         if (record.deliveryCount() == 0)
             throw new IllegalArgumentException("Record " + record + " is not from a queue.");
-        // the key too is replaced: it may be of a later delivery
+        // replace the map key too: this record may be from a later delivery
         unsent.remove(record);
         unsent.put(record, outcome);
     }
 
     /**
-     * Sends the acknowledgements made since the last poll, and waits for the answer.
+     * Sends the acknowledgements made since the last poll, and waits for the response.
      *
-     * @return false if some records may be delivered again, because their locks had ended or the node has gone away
+     * @return false if some records may be redelivered, because their locks expired or the node went away
      */
     public boolean commit() throws InterruptedException {
         boolean sentAll = sendAcknowledgements();
         return member.awaitCommits() && sentAll;
     }
 
-    /** Leaves out those of an earlier session, for which all of their partition would be refused. @return whether there were none */
+    /**
+     * Drops acknowledgements from an earlier session, which would make the node refuse all those of their partition.
+     *
+     * @return true if none was dropped
+     */
     private boolean sendAcknowledgements() {
         boolean hadStale = unsent.keySet().removeIf(record -> record.session() != member.session());
         AcknowledgeRecords.Builder ranges = AcknowledgeRecords.newBuilder();
@@ -130,7 +134,7 @@ public final class QueueConsumer implements AutoCloseable {
                 && record.topic().equals(range.getTopic());
     }
 
-    /** Sends the acknowledgements and leaves; other members get the records that have none. */
+    /** Sends the acknowledgements and leaves the group. Unacknowledged records go to other members. */
     @Override
     public void close() {
         sendAcknowledgements();

@@ -39,24 +39,24 @@ final class RoundWriter {
         this.compression = compression;
     }
 
-    /** Writes in that transaction from now on. */
+    /** Makes later writes part of the given transaction. */
     void continueIn(Transaction next) {
         endStream();
         transaction = next;
         transactionFailure = null;
     }
 
-    /** As the last answer had it. */
+    /** The transaction as of the last response. */
     Transaction transaction() {
         return Objects.requireNonNull(transaction, "a transaction was begun");
     }
 
-    /** @throws ServerRefusedException why a record of the present transaction was not written */
+    /** @throws ServerRefusedException if a record of the current transaction has failed */
     void checkTransaction() {
         if (transactionFailure != null) throw transactionFailure;
     }
 
-    /** @throws ServerRefusedException for those of the records that are not completed */
+    /** @throws ServerRefusedException the failure of the records whose futures are not yet completed */
     void write(List<PendingRecord> round) throws InterruptedException {
         checkTransaction();
         cluster.keepUp();
@@ -73,7 +73,7 @@ final class RoundWriter {
         }
     }
 
-    /** Leaves in {@code open} what is to be sent again. */
+    /** Sends the batches once. Leaves the records to retry in {@code open}. */
     private void attempt(Map<Destination, List<PendingRecord>> open) throws InterruptedException {
         try {
             for (Map.Entry<Destination, List<PendingRecord>> batch : open.entrySet())
@@ -83,7 +83,8 @@ final class RoundWriter {
                 ProduceResponse answer = Failover.awaitAnswer(Objects.requireNonNull(stream));
                 ServerRefusedException refusal =
                         answer.hasError() ? ServerRefusedException.of(answer.getError()) : null;
-                // a transaction's request is recognised only if it is sent again whole, with all behind it
+                // a transactional request is deduplicated only if it is resent unchanged, along with all later
+                // requests
                 if (refusal != null && transaction != null) throw refusal;
                 if (answer.hasTransaction()) transaction = answer.getTransaction();
                 batch.setValue(acknowledge(batch.getValue(), answer));
@@ -130,7 +131,10 @@ final class RoundWriter {
         return unwritten;
     }
 
-    /** One record that is too large has its whole request refused: it fails alone, and the others stay in {@code batch}. */
+    /**
+     * Fails the refused records. If the request was refused as too large, only its largest records fail and the others
+     * stay in {@code batch}.
+     */
     private static void refuse(List<PendingRecord> batch, Failure why) {
         ServerRefusedException refusal = ServerRefusedException.of(why);
         int fromBytes = why.getReason().equals(TOO_LARGE)

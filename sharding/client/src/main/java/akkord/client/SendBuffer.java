@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** The records between those who send and the thread that writes, bounded in bytes. Any thread. */
+/** The queue between the callers of {@code send} and the sender thread, bounded in bytes. Thread-safe. */
 final class SendBuffer {
 
     private static final long BYTES_MAX = 32L << 20;
 
-    /** A larger record makes a round of its own. */
+    /** The size limit of a round. A larger record is sent alone. */
     private static final long ROUND_BYTES_MAX = 1L << 20;
 
     private final Deque<PendingRecord> waiting = new ArrayDeque<>();
@@ -31,7 +31,7 @@ final class SendBuffer {
         added++;
     }
 
-    /** The oldest records, as soon as there is one; none when the buffer is closed and empty. */
+    /** Waits for a record, then takes the oldest ones. Returns none when the buffer is closed and empty. */
     synchronized List<PendingRecord> nextRound() throws InterruptedException {
         while (waiting.isEmpty() && !closed) wait();
         return take(ROUND_BYTES_MAX);
@@ -54,7 +54,7 @@ final class SendBuffer {
         return taken;
     }
 
-    /** So many of the records that were taken are written or have failed. */
+    /** Counts records that were taken and are now written or failed. */
     synchronized void completed(int records) {
         completed += records;
         notifyAll();

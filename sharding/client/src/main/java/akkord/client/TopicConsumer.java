@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicConsumer implements AutoCloseable {
 
-    /** A stream is begun anew so often, to find partitions that were added. */
+    /** How often the stream is reopened to discover added partitions. */
     private static final Duration REFRESH_EVERY = Duration.ofSeconds(30);
 
-    /** A partition without a leader drops out of its stream; the others are read on for so long. */
+    /** A partition without a leader drops out of the stream. The stream is reopened after this delay. */
     private static final Duration LEADER_RETRY_AFTER = Duration.ofMillis(500);
 
     private final Failover cluster;
@@ -58,10 +58,10 @@ public final class TopicConsumer implements AutoCloseable {
     }
 
     /**
-     * The next records, or none if none come in that time.
+     * Returns the next records, or none on timeout.
      *
-     * @throws ServerRefusedException {@code NOT_FOUND}: the topic was deleted; {@code OUT_OF_RANGE}: a position is not in the log,
-     *     for instance because retention was faster, and {@link #seek} goes on
+     * @throws ServerRefusedException {@code NOT_FOUND} if the topic was deleted; {@code OUT_OF_RANGE} if a position is
+     *     not in the log, for instance because retention deleted it (use {@link #seek} to continue)
      */
     public List<ConsumerRecord> poll(Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
@@ -82,7 +82,7 @@ public final class TopicConsumer implements AutoCloseable {
         return List.of();
     }
 
-    /** The next poll reads that partition from there. */
+    /** Sets the position from which the next poll reads the partition. */
     public void seek(int partition, From from) throws InterruptedException {
         if (!positions.containsKey(partition))
             throw new IllegalArgumentException(
@@ -103,7 +103,8 @@ public final class TopicConsumer implements AutoCloseable {
         addPartitions(description, From.earliest());
         refresh = Deadline.after(REFRESH_EVERY);
         List<PartitionFetch> partitions = fetches(any -> true);
-        // the first may fill an answer, and a slow reader takes few answers from one stream
+        // rotate for fairness: the first partition may fill a response, and a slow reader takes few responses per
+        // stream
         Collections.rotate(partitions, streams++);
         return cluster.node()
                 .fetchStream(
@@ -121,7 +122,7 @@ public final class TopicConsumer implements AutoCloseable {
         try {
             for (var more = further.next(stream); more != null; more = further.next(stream)) records.addAll(take(more));
         } catch (ServerRefusedException refused) {
-            // the next poll asks from the same positions, and is refused again
+            // the next poll fetches from the same positions and gets the error again
             endStream();
         }
     }
@@ -143,7 +144,9 @@ public final class TopicConsumer implements AutoCloseable {
         return records;
     }
 
-    /** Turns "latest" into offsets: asked for again after a failover, it would pass over what was written in between. */
+    /**
+     * Resolves "latest" to offsets. Sending "latest" again after a failover would skip the records written in between.
+     */
     private void resolveEnds() throws InterruptedException {
         while (!fetches(Start::hasLatest).isEmpty()) {
             FetchRequest request = FetchRequest.newBuilder()

@@ -31,7 +31,7 @@ public final class TransactionalProducer implements AutoCloseable {
             throws InterruptedException {
         BeginTransactionRequest begin = BeginTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
-                // so that an attempt which a slow node delivers late does not fence this producer
+                // keeps an earlier attempt that a slow node delivers late from fencing this producer
                 .setSender(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
                 .setTimeoutMs(Math.toIntExact(timeout.toMillis()))
                 .build();
@@ -41,16 +41,17 @@ public final class TransactionalProducer implements AutoCloseable {
         this.producer = new Producer(cluster, writer);
     }
 
-    /** As {@link Producer#send}. The result need not be looked at: a record that fails makes the commit fail. */
+    /** Like {@link Producer#send}. The result may be ignored: a failed record makes the commit fail. */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) throws InterruptedException {
         hasWritten = true;
         return producer.send(record);
     }
 
     /**
-     * Makes the records readable.
+     * Commits the transaction, which makes its records readable.
      *
-     * @throws ServerRefusedException with {@code UNAVAILABLE} or {@code DEADLINE_EXCEEDED} it may be committed; calling again tells
+     * @throws ServerRefusedException with {@code UNAVAILABLE} or {@code DEADLINE_EXCEEDED} the outcome is unknown; call
+     *     again to learn it
      */
     public void commit() throws InterruptedException {
         CommitTransactionRequest commit =
@@ -82,7 +83,7 @@ public final class TransactionalProducer implements AutoCloseable {
                     cluster.call(Methods.COMMIT_TRANSACTION_OFFSETS, offsets).getTransaction());
             return true;
         } catch (ServerRefusedException refused) {
-            // where it is the producer that is fenced, the abort says so
+            // if the producer itself is fenced, the abort that follows reports that
             if (refused.code() != Status.Code.FAILED_PRECONDITION) throw refused;
             return false;
         }
@@ -93,7 +94,7 @@ public final class TransactionalProducer implements AutoCloseable {
         begin(cluster.call(Methods.ABORT_TRANSACTION, abortRequest()).getNext());
     }
 
-    /** Discards the records, and has {@code source} read again from its committed offsets. */
+    /** Discards the records, and rewinds {@code source} to its committed offsets. */
     public void abort(GroupConsumer source) throws InterruptedException {
         source.rewind();
         abort();
@@ -106,7 +107,7 @@ public final class TransactionalProducer implements AutoCloseable {
                 .build();
     }
 
-    /** The producer's thread is idle afterwards, and leaves the writer and the connection to this one. */
+    /** Flushes. The sender thread is idle afterwards, so the calling thread may use the writer and the connection. */
     private Transaction flushed() throws InterruptedException {
         producer.flush();
         writer.checkTransaction();
@@ -118,7 +119,7 @@ public final class TransactionalProducer implements AutoCloseable {
         hasWritten = false;
     }
 
-    /** Aborts what is not committed, in one attempt: the timeout does the same later. */
+    /** Aborts the open transaction without retries. If that fails, the transaction timeout aborts it later. */
     @Override
     public void close() {
         try {

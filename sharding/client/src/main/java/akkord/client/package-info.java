@@ -1,7 +1,7 @@
 /**
- * The client for JVM programs; {@link akkord.client.Akkord} is where to begin. It adds batching, membership and failover to the
- * connections of {@code akkord.sharding.client}, which the command line uses too. It may know that package, the gRPC messages and
- * gRPC itself: its jar has nothing else.
+ * The client for JVM programs; start with {@link akkord.client.Akkord}. It adds batching, membership and failover to
+ * the connections of {@code akkord.sharding.client}, which the command line also uses. It may depend only on that
+ * package, the gRPC messages and gRPC itself, because its jar contains nothing else.
  */
 @NullMarked
 package akkord.client;

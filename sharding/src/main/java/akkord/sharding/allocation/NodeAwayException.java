@@ -1,6 +1,6 @@
 package akkord.sharding.allocation;
 
-/** A partition's shard has no place while its node is away; the coordinator tries again. */
+/** A node's shard of partitions cannot be allocated while the node is away. The shard coordinator retries. */
 final class NodeAwayException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Keeps out of the log that partitions of a node that is away have no place: the cluster log says that the node is gone,
- * while Akka's shard coordinator calls it an error, and does so each time somebody asks for one of them.
+ * Drops log events with a {@link NodeAwayException}. The cluster log already reports the missing node, while Akka's
+ * shard coordinator logs an error for each request to one of its partitions.
  */
 public final class NodeAwayFilter extends TurboFilter {
 

@@ -3,7 +3,7 @@ package akkord.sharding.allocation;
 import akka.cluster.Member;
 import java.util.OptionalInt;
 
-/** A cluster member tells its node number by a role, {@code node-<id>}; addresses may change, this does not. */
+/** The Akka role {@code node-<id>}, which carries a member's node id. Unlike the address, it never changes. */
 public final class NodeRole {
 
     private static final String PREFIX = "node-";

@@ -23,10 +23,10 @@ public final class PartitionSharding {
     /**
      * Starts the shard region of this node.
      *
-     * @param replica the behaviour of a replica, made when its first message arrives
-     * @param props of each replica, such as its dispatcher
-     * @param stop what tells a replica to stop when its shard is handed off
-     * @return takes messages for any replica of any node
+     * @param replica creates the behaviour of a replica when its first message arrives
+     * @param props the props of each replica, such as its dispatcher
+     * @param stop the message that stops a replica when its shard is handed off
+     * @return the region, which accepts messages for any replica on any node
      */
     public static ActorRef<ShardingEnvelope<PartitionCommand>> start(
             ActorSystem<?> system,

@@ -24,7 +24,7 @@ import scala.concurrent.duration.FiniteDuration;
 /** Pins shard n to the shard region on node n; the rule itself is {@link ShardHomes}. */
 public final class PinnedToNode extends AbstractShardAllocationStrategy {
 
-    /** A failed allocation is logged with its stack and tried again at once, so failing takes this long. */
+    /** Delays a failed allocation, because Akka logs it with a stack trace and retries immediately. */
     private static final FiniteDuration AWAY_DELAY = FiniteDuration.create(1, TimeUnit.SECONDS);
 
     private final ActorSystem system;
@@ -73,7 +73,7 @@ public final class PinnedToNode extends AbstractShardAllocationStrategy {
         return new ShardHomes<>(byNode, allUp);
     }
 
-    /** The region on this node is a reference without a host. */
+    /** The reference of the local region has no host, so it maps to this node's address. */
     private Address addressOf(ActorRef region) {
         Address address = region.path().address();
         return address.hasLocalScope() ? cluster.selfAddress() : address;

@@ -12,14 +12,14 @@ import java.util.Set;
  */
 record ShardHomes<R>(Map<Integer, R> regions, boolean everyMemberUp) {
 
-    /** Empty while the node is away: its shard then has no home. */
+    /** The region of the shard's node; empty while that node is away. */
     Optional<R> homeOf(String shardId) {
         return Optional.ofNullable(regions.get(Integer.parseInt(shardId)));
     }
 
     /**
-     * The shards that are not at home although they could be. Nothing unless every member is up and no
-     * region is left of a member that has gone: handing off from a dead region blocks until its timeout.
+     * The shards allocated to a region other than their node's. Empty unless every member is up and no region of a
+     * departed member remains, because a handoff from a dead region blocks until its timeout.
      */
     Set<String> misplaced(Map<R, ? extends Iterable<String>> allocations) {
         if (!everyMemberUp || !regions.values().containsAll(allocations.keySet())) return Set.of();

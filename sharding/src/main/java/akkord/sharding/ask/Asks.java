@@ -9,16 +9,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Akka's ask, with a future that is not Scala's: that one moves each step which names no executor to the JVM's common
- * pool, and where that has no two threads to itself, as on a machine of two cores, each step gets a thread of its own.
+ * Akka's ask pattern with a plain {@link CompletableFuture}. The future that Scala returns runs each stage without an
+ * executor on the JVM's common pool, which starts a new thread per stage if its parallelism is below two, as on a
+ * two-core machine.
  */
 public final class Asks {
 
     private Asks() {}
 
     /**
-     * Completes on the thread of who answers, which what follows must not block; with a
-     * {@link java.util.concurrent.TimeoutException} after {@code atMost}.
+     * Completes on the responder's thread, so dependent stages must not block. Fails with a {@link
+     * java.util.concurrent.TimeoutException} after {@code atMost}.
      */
     public static <C, R> CompletableFuture<R> ask(
             ActorSystem<?> system, RecipientRef<C> to, Duration atMost, Function<ActorRef<R>, ? extends C> command) {

@@ -11,19 +11,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Messages to an actor that every node has under the same name, below {@code /system}; one that is not there yet, or no
- * more, does not get them.
+ * Sends messages to an actor that has the same name below {@code /system} on every node. Messages are dropped if the
+ * actor is not running.
  *
- * <p>Each message looks for the actor anew. A reference that is made of an address and a name must not be kept nor used
- * at all: Artery (Akka 2.8.5) gives numbers to the references that a node receives messages for, and tells the sender
- * after a minute to say the number only. A message that came before its actor was there had a reference to nobody; that
- * one gets a number too, and from then on nothing that is sent to the name arrives.
+ * <p>Each message uses a new actor selection. Never use a reference resolved from an address and a name: Artery (Akka
+ * 2.8.5) assigns compression ids to the references that a node receives messages for, and after a minute has the sender
+ * use only the id. A message that arrives before its actor exists resolves to an empty reference. That reference gets
+ * an id too, and from then on no message sent to the name arrives.
  */
 public final class WellKnown {
 
     private WellKnown() {}
 
-    /** @param address of the node */
+    /** @param address the address of the node */
     public static void tell(ActorSystem<?> system, Address address, String name, Object message) {
         tell(system, address.toString(), name, message);
     }

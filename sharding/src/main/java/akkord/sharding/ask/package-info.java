@@ -1,4 +1,4 @@
-/** Questions to actors from outside of them, and messages to those that every node has. */
+/** Sends requests to actors from non-actor code, and messages to actors that have the same name on every node. */
 @NullMarked
 package akkord.sharding.ask;
 

@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** Takes one backup: the cut, the records up to it, the manifest. */
+/** Takes one backup: finds a consistent cut, copies the records up to it, and writes the manifest. */
 public final class Backup {
 
     private static final int PARTITIONS_AT_A_TIME = 4;
@@ -34,16 +34,16 @@ public final class Backup {
     }
 
     /**
-     * @param node any of the cluster
-     * @param connect opens a connection to another one
-     * @param topics none: all, and the cluster's settings
+     * @param node a client of any node of the cluster
+     * @param connect opens a connection to another node
+     * @param topics the topics to copy; if empty, all topics and the cluster's settings
      */
     public BackupContents take(AkkordClient node, Function<ServerAddress, AkkordClient> connect, Set<String> topics)
             throws IOException, InterruptedException {
         folder.checkUnused();
         try (NodeClients cluster = new NodeClients(node, connect);
                 NodeHolds holds = new NodeHolds()) {
-            // a wrong address is not worth any patience
+            // fail fast on a wrong address, before any retries
             cluster.running();
             BackupContents cut = new ConsistentCut(cluster, holds).take(topics);
             holds.keepHoldingCompaction();
@@ -92,7 +92,7 @@ public final class Backup {
         }
     }
 
-    /** Nothing: its topic is gone. */
+    /** Empty if the partition's topic was deleted. */
     private static Optional<BackupPartition> await(Future<BackupPartition> copy)
             throws BackupException, InterruptedException {
         try {

@@ -22,8 +22,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * A backup's files: in {@code records/} the batches of each partition as its log had them, and {@code manifest}, which describes all
- * and is written last, so that a backup without one is known to be unfinished.
+ * A backup's files. {@code records/} holds each partition's batches as they were in its log. {@code manifest} describes
+ * the backup and is written last, so a backup without it is unfinished.
  */
 public final class BackupFolder {
 
@@ -48,7 +48,9 @@ public final class BackupFolder {
         }
     }
 
-    /** Of two backups into one folder only one gets past this. The records are for the owner alone. */
+    /**
+     * Creates the folder; fails for the second of two backups into the same one. Only the owner may read the records.
+     */
     void create() throws IOException {
         try {
             Path records = Files.createDirectory(Files.createDirectories(path).resolve(RECORDS));
@@ -58,12 +60,12 @@ public final class BackupFolder {
         }
     }
 
-    /** By the topic's id: names may be too long for a file, or differ in their case alone. */
+    /** Named by topic id, because topic names may be too long for a file or differ only in case. */
     Path file(BackupTopic topic, BackupPartition partition) {
         return path.resolve(RECORDS).resolve(TopicId.parse(topic.getId()) + "-" + partition.getPartition() + ".log");
     }
 
-    /** Makes it a backup, also through a loss of power. The files of partitions are on the disk already. */
+    /** Writes the manifest durably, which completes the backup. The partition files are already synced. */
     void finish(BackupContents contents) throws IOException {
         forceNames(path.resolve(RECORDS));
         String text = FORMAT + TextFormat.printer().printToString(contents);
@@ -93,9 +95,9 @@ public final class BackupFolder {
     }
 
     /**
-     * What the backup has of these topics, after every byte of that was checked.
+     * Verifies the sizes and checksums of the topics' files and returns their part of the manifest.
      *
-     * @param topics none: all of it
+     * @param topics if empty, the whole backup
      */
     public BackupContents verified(Set<String> topics) throws IOException {
         BackupContents contents = TopicSelection.of(manifest(), topics, "backup");

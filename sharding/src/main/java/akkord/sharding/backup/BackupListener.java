@@ -1,6 +1,6 @@
 package akkord.sharding.backup;
 
-/** Hears how a backup or a restore goes. One call at a time, from any thread. */
+/** Receives the progress of a backup or restore. Called from any thread, one call at a time. */
 public interface BackupListener {
 
     void copied(long records, long bytes);

@@ -18,7 +18,7 @@ final class BatchFile implements AutoCloseable {
     private final DataInputStream in;
     private long left;
 
-    /** @param bytes as the manifest says */
+    /** @param bytes the file's size according to the manifest */
     BatchFile(Path path, long bytes) throws IOException {
         this.path = path;
         this.left = bytes;

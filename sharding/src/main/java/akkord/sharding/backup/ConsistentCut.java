@@ -20,9 +20,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the moment that a backup shows (decision 30). Groups are read before the ends of logs, so none is ahead of what it read or
- * wrote. No transaction commits meanwhile, so each is in all its partitions and groups or in none. The holds only make that likely:
- * it is checked afterwards, and the cut is taken again if it was not so.
+ * Finds the point in time that a backup shows (decision 30). Group offsets are read before log ends, so no group is
+ * ahead of the records it read or wrote. No transaction commits meanwhile, so each is in all of its partitions and
+ * groups or in none. The holds only make that likely: it is verified afterwards, and the cut is retried if the check
+ * fails.
  */
 final class ConsistentCut {
 
@@ -37,7 +38,11 @@ final class ConsistentCut {
         this.holds = holds;
     }
 
-    /** With the offsets of each partition. Compaction stays held. @param topics none: all */
+    /**
+     * Returns the contents with each partition's start and end offset. Compaction stays on hold.
+     *
+     * @param topics if empty, all topics
+     */
     BackupContents take(Set<String> topics) throws IOException, InterruptedException {
         return Retries.of(() -> {
             try {
@@ -51,7 +56,7 @@ final class ConsistentCut {
 
     private BackupContents attempt(Set<String> topics) throws IOException, InterruptedException {
         List<AkkordClient> nodes = cluster.running();
-        // a rehearsal wakes coordinators and finds what is missing while no transaction has to wait
+        // a dry run wakes the coordinators and finds missing topics before any transaction is held up
         unfinished(nodes);
         contents(nodes, topics);
 
@@ -59,7 +64,7 @@ final class ConsistentCut {
         Map<AkkordClient, HoldResponse> counted = holdAll(nodes, deadline);
         Map<String, Long> open = awaitCommits(nodes, deadline);
         BackupContents contents = contents(nodes, topics);
-        // a request that its sender has given up on may still have reached a coordinator
+        // a request that timed out at its sender may still have reached a coordinator
         boolean stillOpen = unfinished(nodes).getOpenMap().entrySet().containsAll(open.entrySet());
         if (!holds.releaseTransactions().equals(counted) || !stillOpen)
             throw new NotNowException(
@@ -78,7 +83,11 @@ final class ConsistentCut {
         }
     }
 
-    /** @return the transactions that are open then */
+    /**
+     * Waits until no transaction is committing.
+     *
+     * @return the transactions that are open at that point
+     */
     private static Map<String, Long> awaitCommits(List<AkkordClient> nodes, long deadline) throws InterruptedException {
         while (true) {
             ListUnfinishedResponse unfinished = unfinished(nodes);

@@ -11,13 +11,13 @@ import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads batches from whichever node leads their partition by now. Any thread. */
+/** Reads batches from the current leader of their partition. Thread-safe. */
 final class LeaderReads implements PartitionCopy.Source {
 
     private final NodeClients cluster;
     private final String backupId;
 
-    /** Null: to be asked for. */
+    /** The cached leaders; null when they must be requested from the nodes. */
     private volatile @Nullable LogEnds known;
 
     LeaderReads(NodeClients cluster, String backupId) {
@@ -50,7 +50,7 @@ final class LeaderReads implements PartitionCopy.Source {
         });
     }
 
-    /** Where there is none, any node: it says why. */
+    /** The partition's leader. Without a leader, any node, whose error response gives the reason. */
     private synchronized AkkordClient leader(ReadBatchesRequest request) throws InterruptedException {
         LogEnds ends = known;
         if (ends == null) {

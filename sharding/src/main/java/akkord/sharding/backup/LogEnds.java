@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who leads each partition, and where its log ends, as the nodes themselves say. */
+/** Each partition's leader and log end, as reported by the nodes. */
 final class LogEnds {
 
     record Leader(AkkordClient node, LedLog log) {}

@@ -15,26 +15,26 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** A connection to each node of a cluster. Any thread. */
+/** A connection to each node of a cluster. Thread-safe. */
 final class NodeClients implements AutoCloseable {
 
-    /** Of questions that a node answers from its memory: one that is frozen must not hold up the rest. */
+    /** The timeout of requests that a node answers from memory, so that a frozen node does not hold up the backup. */
     static final Duration AT_ONCE = Duration.ofSeconds(10);
 
     private final AkkordClient first;
     private final Function<ServerAddress, AkkordClient> connect;
     private final Map<ServerAddress, AkkordClient> clients = new ConcurrentHashMap<>();
 
-    /** @param first stays the caller's to close */
+    /** @param first is not closed by this class */
     NodeClients(AkkordClient first, Function<ServerAddress, AkkordClient> connect) {
         this.first = first;
         this.connect = connect;
     }
 
-    /** Those that may serve clients, the controller's first: it knows the newest metadata. */
+    /** The nodes that are not down. The controller's node comes first, because it has the newest metadata. */
     List<AkkordClient> running() throws InterruptedException {
         DescribeClusterResponse cluster = describe();
-        // a lone node is reached as it was, also through a forwarded port
+        // a single node keeps its existing connection, which may go through a forwarded port
         if (cluster.getNodesCount() == 1) return List.of(first);
         return cluster.getNodesList().stream()
                 .filter(node -> !node.getStatus().equals("down"))

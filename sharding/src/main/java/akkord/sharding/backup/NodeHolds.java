@@ -15,10 +15,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** What one backup holds back on the nodes, until it is closed. */
+/** The holds on transactions and compaction that one backup has placed on the nodes. Closing releases them. */
 final class NodeHolds implements AutoCloseable {
 
-    /** Nodes cut it to their own bounds. */
+    /** Each node caps the duration at its own limit. */
     private static final int AS_LONG_AS_ALLOWED = Integer.MAX_VALUE;
 
     private static final long RENEW_SECONDS = 10;
@@ -31,7 +31,7 @@ final class NodeHolds implements AutoCloseable {
         return backupId;
     }
 
-    /** Holds transactions and compaction there. */
+    /** Holds transactions and compaction on the node. */
     HoldResponse begin(AkkordClient node) throws InterruptedException {
         held.add(node);
         HoldRequest both = HoldRequest.newBuilder()
@@ -42,12 +42,16 @@ final class NodeHolds implements AutoCloseable {
         return node.call(BackupMethods.HOLD, both, NodeClients.AT_ONCE);
     }
 
-    /** Goes on holding compaction. @return what each node said that answered */
+    /**
+     * Releases the hold on transactions and renews the one on compaction.
+     *
+     * @return the responses of the nodes that answered
+     */
     Map<AkkordClient, HoldResponse> releaseTransactions() {
         return renew(AS_LONG_AS_ALLOWED);
     }
 
-    /** From now on, so that it does not lapse. */
+    /** Renews the hold on compaction periodically, so that it does not expire. */
     void keepHoldingCompaction() {
         renewals.scheduleWithFixedDelay(this::releaseTransactions, RENEW_SECONDS, RENEW_SECONDS, TimeUnit.SECONDS);
     }
@@ -68,7 +72,7 @@ final class NodeHolds implements AutoCloseable {
         return answers;
     }
 
-    /** A node that is not reached lets the hold lapse, and refuses the reads that need it. */
+    /** Empty if the node is unreachable. Its hold then expires, and it refuses the reads that need the hold. */
     private static Optional<HoldResponse> ask(AkkordClient node, HoldRequest request) {
         try {
             return Optional.of(node.call(BackupMethods.HOLD, request, NodeClients.AT_ONCE));

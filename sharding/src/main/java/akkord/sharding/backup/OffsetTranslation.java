@@ -5,25 +5,29 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** Where the offsets of groups lie in a restored partition, whose records are numbered anew without gaps. */
+/** Translates group offsets for a restored partition, whose records are renumbered without gaps. */
 final class OffsetTranslation {
 
     private final NavigableSet<Long> ahead = new TreeSet<>();
     private final Map<Long, Long> passed = new HashMap<>();
     private long records;
 
-    /** Before the first record. */
+    /** Registers an offset to translate. Call it before the first {@link #next}. */
     void want(long formerOffset) {
         ahead.add(formerOffset);
     }
 
-    /** Of each restored record, in order. @return its new offset */
+    /**
+     * Call it for each restored record, in order.
+     *
+     * @return the record's new offset
+     */
     long next(long formerOffset) {
         while (!ahead.isEmpty() && ahead.first() <= formerOffset) passed.put(ahead.pollFirst(), records);
         return records++;
     }
 
-    /** The new offset of the first record at or behind one that was wanted; the end if there is none. */
+    /** The new offset of the first record at or after a registered offset; the end offset if there is none. */
     long of(long formerOffset) {
         return passed.getOrDefault(formerOffset, records);
     }

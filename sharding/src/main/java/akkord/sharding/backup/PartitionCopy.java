@@ -10,10 +10,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
-/** Copies the batches of partitions into their files, up to the cut. Any thread. */
+/** Copies the batches of partitions into their files, up to the cut. Thread-safe. */
 final class PartitionCopy {
 
-    /** @param startOffset of the log by now @param bytes none: there are no more, or the log starts behind them */
+    /**
+     * @param startOffset the log's current start offset
+     * @param bytes empty if there are no more batches, or the log starts after the requested offset
+     */
     record Batches(ServerAddress node, long startOffset, ByteBuffer bytes) {}
 
     interface Source {
@@ -48,7 +51,10 @@ final class PartitionCopy {
         return copied.build();
     }
 
-    /** False: what was copied so far does not fit what follows, and the copy has to begin anew. */
+    /**
+     * Returns false if the copy must restart, because the log start moved past it or a compacted partition changed its
+     * leader.
+     */
     private boolean fill(FileChannel file, BackupTopic topic, BackupPartition.Builder partition)
             throws IOException, InterruptedException {
         CRC32C crc = new CRC32C();
@@ -60,7 +66,7 @@ final class PartitionCopy {
                 partition.setStartOffset(Math.min(read.startOffset(), partition.getEndOffset()));
                 return false;
             }
-            // each replica compacts by itself: this one may lack the deletion of a key that the other one still had
+            // replicas compact independently: this one may have dropped the tombstone of a key copied from the other
             if (topic.getCompacted() && node != null && !node.equals(read.node())) return false;
             node = read.node();
             ByteBuffer bytes = read.bytes();

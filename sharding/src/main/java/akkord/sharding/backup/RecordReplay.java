@@ -18,13 +18,16 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the committed records of a backup into empty partitions, through one stream, which writes each once whoever leads. */
+/**
+ * Writes the committed records of a backup into empty partitions. It uses one produce stream, which avoids duplicates
+ * across leader changes.
+ */
 final class RecordReplay implements AutoCloseable {
 
-    /** Well below the smallest segment; a larger record goes alone. */
+    /** The request size limit, well below the smallest segment size. A larger record is sent alone. */
     private static final int REQUEST_BYTES = 256 << 10;
 
-    /** What a record takes in a batch beyond its size in a request, at most. */
+    /** The most bytes that a record needs in a batch beyond its size in a request. */
     private static final int RECORD_OVERHEAD_BYTES = 24;
 
     private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
@@ -110,7 +113,7 @@ final class RecordReplay implements AutoCloseable {
             failure.compareAndSet(null, "Somebody else writes to " + partition + ": stop its producers.");
     }
 
-    /** Returns when every in-sync replica has all. */
+    /** Waits until all in-sync replicas have all records. */
     void finish() throws BackupException, InterruptedException {
         stream.finish(ANSWERS_WITHIN);
         check();

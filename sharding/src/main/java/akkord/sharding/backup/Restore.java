@@ -28,10 +28,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Brings one backup into a running cluster. It changes no topic that is there. */
+/** Restores one backup into a running cluster. Existing topics are never changed. */
 public final class Restore {
 
-    /** While a topic is filled, so that it takes and keeps each record as it is, whatever rules came later than the record. */
+    /**
+     * A topic's settings during the restore. They make it accept and keep every record unchanged, even under limits set
+     * after the record was written.
+     */
     private static final Map<String, String> WHILE_FILLED = Map.of(
             "cleanup.policy", "delete",
             "retention.ms", "-1",
@@ -43,7 +46,7 @@ public final class Restore {
             "message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE),
             "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
 
-    /** With their notes they fit one message between nodes. */
+    /** This many offsets, with their metadata, fit into one message between nodes. */
     private static final int OFFSETS_AT_A_TIME = 40;
 
     private static final int NAMED_MAX = 10;
@@ -53,16 +56,16 @@ public final class Restore {
     private final BackupContents contents;
     private final Map<TopicPartition, OffsetTranslation> translations = new HashMap<>();
 
-    /** @param contents from {@link BackupFolder#verified}, with the replication factors and settings that topics are to have */
+    /** @param contents from {@link BackupFolder#verified}, with the desired replication factors and settings */
     public Restore(AkkordClient node, BackupFolder folder, BackupContents contents) {
         this.node = node;
         this.folder = folder;
         this.contents = contents;
     }
 
-    /** Refuses what would fail half-way, and changes nothing. */
+    /** Refuses a restore that would fail halfway. Changes nothing. */
     public void check() throws IOException, InterruptedException {
-        // a node that does not know backups says so now
+        // an empty request makes a node without backup support fail now
         node.call(BackupMethods.RESTORE_SETTINGS, RestoreSettingsRequest.getDefaultInstance());
         Set<String> present =
                 node.call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
@@ -88,7 +91,7 @@ public final class Restore {
         checkGroups();
     }
 
-    /** A restore that is killed says nothing, and its topics look like any others but for their settings. */
+    /** Detects a topic of an unfinished restore. A killed restore leaves no trace except the temporary settings. */
     private boolean isBeingFilled(String topic) throws InterruptedException {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(topic).build();
@@ -115,10 +118,10 @@ public final class Restore {
         }
     }
 
-    /** After {@link #check}; once. */
+    /** Call it once, after {@link #check}. */
     public void run(BackupListener listener) throws IOException, InterruptedException {
         restoreSettings(listener);
-        // before any topic is made: this cluster may have other bounds for them
+        // restore group settings before creating topics: this cluster may have other limits for them
         for (BackupGroup group : contents.getGroupsList())
             if (group.getConfigCount() > 0) send(group.toBuilder().clearOffsets());
         List<String> created = new ArrayList<>();
@@ -134,7 +137,7 @@ public final class Restore {
             for (BackupTopic topic : contents.getTopicsList()) configure(topic);
         } catch (IOException | ServerRefusedException failed) {
             if (created.isEmpty()) throw failed;
-            // not deleted here: a producer may have written to them
+            // the topics are not deleted here, because a producer may have written to them
             throw new BackupException(
                     String.valueOf(failed.getMessage()).replaceFirst("\\.?$", ".")
                             + " The restore is not finished: delete " + named(created)
@@ -143,7 +146,9 @@ public final class Restore {
         }
     }
 
-    /** Topics inherit the cluster's settings: a shorter retention would delete records of those that are there. */
+    /**
+     * Skipped if the cluster has topics: they inherit its settings, so a shorter retention would delete their records.
+     */
     private void restoreSettings(BackupListener listener) throws InterruptedException {
         if (contents.getConfigCount() == 0) return;
         if (node.call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance())

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Repeats a step for as long as a cluster takes to get over the loss of a node. */
+/** Retries a step with backoff for as long as a cluster needs to recover from the loss of a node. */
 final class Retries {
 
     private static final Duration AT_MOST = Duration.ofMinutes(2);

@@ -10,15 +10,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Narrows what a cluster or a backup holds to some topics. */
+/** Narrows the contents of a cluster or backup to some topics. */
 final class TopicSelection {
 
     private TopicSelection() {}
 
     /**
-     * Those topics and the groups that read them, without the cluster's settings; everything where none is named.
+     * The named topics and the groups that read them, without the cluster's settings; everything if no topic is named.
      *
-     * @param source what {@code all} is of, for the sentence about a topic that it lacks
+     * @param source "cluster" or "backup", for the error message about a missing topic
      */
     static BackupContents of(BackupContents all, Set<String> names, String source) throws BackupException {
         if (names.isEmpty()) return withTopics(all, all.getTopicsList());
@@ -41,7 +41,7 @@ final class TopicSelection {
                 .build();
     }
 
-    /** With these in place of its topics, and no offsets of others. */
+    /** Replaces the topics of {@code all}, and drops the group offsets of other topics. */
     static BackupContents withTopics(BackupContents all, List<BackupTopic> topics) {
         Map<String, Integer> partitions =
                 topics.stream().collect(Collectors.toMap(BackupTopic::getName, BackupTopic::getPartitionsCount));

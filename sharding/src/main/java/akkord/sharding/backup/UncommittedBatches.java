@@ -10,13 +10,16 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Which batches of a partition belong to transactions that were aborted, or still open at the cut. Is shown all batches first. */
+/**
+ * Finds a partition's batches of transactions that were aborted or still open at the cut. Pass all batches to {@link
+ * #add} before filtering.
+ */
 final class UncommittedBatches implements BatchReader.Filter {
 
     /** By producer id: the first offset of its open transaction. */
     private final Map<Long, Long> open = new HashMap<>();
 
-    /** By producer id: from which offset up to which it was aborted. */
+    /** By producer id: the aborted offset ranges, from start to exclusive end. */
     private final Map<Long, NavigableMap<Long, Long>> aborted = new HashMap<>();
 
     void add(ByteBuffer batch) {
@@ -27,7 +30,10 @@ final class UncommittedBatches implements BatchReader.Filter {
             end(producer, batch);
     }
 
-    /** What lies before the transaction that a marker commits has lost its own marker to compaction, and counts no more. */
+    /**
+     * Ends the producer's transaction. Open batches before the first offset of a commit lost their own marker to
+     * compaction, and count as aborted.
+     */
     private void end(long producer, ByteBuffer marker) {
         Long from = open.remove(producer);
         long below =

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * What the balancer is given by the node it runs on.
+ * The balancer's dependencies on its node.
  *
- * @param settings of the node's file
- * @param addresses of the cluster's members, by node id
+ * @param settings the settings from the node's config file
+ * @param addresses the addresses of the cluster's members, by node id
  */
 public record BalanceContext(
         int id,

@@ -46,30 +46,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One on each node, under the same name. It reports the node's load when asked; on the controller's node it also runs the {@link Balancer}. */
-public final class BalancerHost extends AbstractBehavior<Object> {
+/** Runs on each node under the same name and reports the node's load. On the controller's node it also runs the {@link Balancer}. */
+public final class BalancerHost extends AbstractBehavior<BalancerHost.Command> {
     private static final Logger LOG = LoggerFactory.getLogger(BalancerHost.class);
 
     /** Under {@code /system}. */
     private static final String NAME = "balancer";
 
-    /** Whoever asks for the plan waits so long for fresh loads. */
+    /** How long a request for the plan waits for fresh load reports. */
     private static final Duration LOADS_WITHIN = Duration.ofMillis(300);
 
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(20);
 
-    /** More are not answered. */
+    /** Limit of waiting plan requests; further ones get no response. */
     private static final int QUESTIONS_MAX = 100;
 
-    private enum Tick {
+    sealed interface Command {}
+
+    /** A message from the host of any node, this one included. It travels unwrapped and is wrapped on arrival. */
+    private record Received(BalanceMessage message) implements Command {}
+
+    private enum Tick implements Command {
         STEP,
         ANSWER
     }
 
-    /** From a door of this node. */
-    private record Forward(BalanceMessage question) {}
+    /** A client's request to this node, to be forwarded to the controller's node. */
+    private record Forward(BalanceMessage question) implements Command {}
 
-    private record Answered(Balancer asker, @Nullable PartitionsMoved answer) {}
+    private record Answered(Balancer asker, @Nullable PartitionsMoved answer) implements Command {}
 
     private final BalanceContext node;
     private final BalanceLimits limits;
@@ -80,7 +85,7 @@ public final class BalancerHost extends AbstractBehavior<Object> {
     private boolean startWanted;
     private long nextMeasureMillis;
 
-    private BalancerHost(ActorContext<Object> actor, BalanceContext node, BalanceLimits limits) {
+    private BalancerHost(ActorContext<Command> actor, BalanceContext node, BalanceLimits limits) {
         super(actor);
         this.node = node;
         this.limits = limits;
@@ -89,33 +94,43 @@ public final class BalancerHost extends AbstractBehavior<Object> {
 
     public static BalanceAccess start(ActorSystem<?> system, BalanceContext node) {
         BalanceLimits limits = BalanceLimits.from(system.settings().config().getConfig("akkord.balance"));
-        Behavior<Object> begin = Behaviors.setup(actor -> Behaviors.withTimers(timers -> {
+        Behavior<Command> begin = Behaviors.setup(actor -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(Tick.STEP, Duration.ofMillis(limits.stepMillis()));
             return new BalancerHost(actor, node, limits);
         }));
-        ActorRef<Object> host = system.systemActorOf(
+        // wraps only BalanceMessages; Commands pass through unchanged
+        Behavior<BalanceMessage> wrapping = Behaviors.transformMessages(
+                BalanceMessage.class,
                 Behaviors.supervise(begin).onFailure(SupervisorStrategy.resume()),
-                NAME,
-                DispatcherSelector.fromConfig("akkord.balance-dispatcher"));
-        return question -> Asks.<Object, BalanceStatus>ask(
+                messages -> messages.matchAny(Received::new));
+        ActorRef<Command> host = system.systemActorOf(
+                        wrapping, NAME, DispatcherSelector.fromConfig("akkord.balance-dispatcher"))
+                .unsafeUpcast();
+        return question -> Asks.<Command, BalanceStatus>ask(
                 system, host, ANSWER_WITHIN, replyTo -> new Forward(question.apply(replyTo)));
     }
 
     @Override
-    public Receive<Object> createReceive() {
+    public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessageEquals(Tick.STEP, this::onStep)
                 .onMessage(Answered.class, this::onAnswered)
-                .onMessage(ReportLoads.class, this::onReportLoads)
-                .onMessage(Loads.class, this::onLoads)
+                .onMessage(Received.class, this::onReceived)
                 .onMessage(Forward.class, this::onForward)
-                .onMessage(DescribeBalance.class, this::onDescribe)
-                .onMessage(StartBalance.class, this::onStart)
                 .onMessageEquals(Tick.ANSWER, this::onAnswer)
                 .build();
     }
 
-    private Behavior<Object> onStep() {
+    private Behavior<Command> onReceived(Received received) {
+        BalanceMessage message = received.message();
+        if (message instanceof ReportLoads request) return onReportLoads(request);
+        if (message instanceof Loads loads) return onLoads(loads);
+        if (message instanceof DescribeBalance request) return onDescribe(request);
+        if (message instanceof StartBalance request) return onStart(request);
+        return Behaviors.unhandled();
+    }
+
+    private Behavior<Command> onStep() {
         MetadataImage image = node.metadata().image();
         long now = SteadyTime.millis();
         nodes.observe(image, now);
@@ -131,7 +146,7 @@ public final class BalancerHost extends AbstractBehavior<Object> {
         boolean due = now >= nextMeasureMillis;
         if (due) nextMeasureMillis = now + limits.measureMillis();
         measure(image, id -> due || !core.hasLoadsOf(id));
-        // sizes and free space are known a step later
+        // a new balancer has no load reports until the next step
         if (isNew) return this;
         List<PartitionMove> moves = core.step(image, settings, now);
         if (!moves.isEmpty())
@@ -142,7 +157,7 @@ public final class BalancerHost extends AbstractBehavior<Object> {
         return this;
     }
 
-    private Behavior<Object> onAnswered(Answered answered) {
+    private Behavior<Command> onAnswered(Answered answered) {
         if (answered.answer() == null) LOG.info("the controller has not answered the balancer, which plans anew");
         answered.asker().onAnswer(answered.answer());
         return this;
@@ -157,9 +172,9 @@ public final class BalancerHost extends AbstractBehavior<Object> {
         return BalanceSettings.of(node.settings(), image.nodeConfig());
     }
 
-    /** A new node may be given the id of one that was drained and removed. Repeated at each step until the image shows it. */
+    /** Takes removed nodes off the drain list, because a new node may reuse the id. Repeated until the image shows the change. */
     private void forgetRemoved(MetadataImage image, BalanceSettings settings) {
-        // a file may name nodes that are still to join
+        // only the cluster-wide setting is pruned: a config file may name nodes that have not joined yet
         if (!image.nodeConfig().getOrDefault(LiveSettings.ALL_NODES, Map.of()).containsKey(BalanceSettings.DRAINED))
             return;
         String removed = settings.drained().stream()
@@ -174,30 +189,30 @@ public final class BalancerHost extends AbstractBehavior<Object> {
     private void measure(MetadataImage image, IntPredicate wanted) {
         for (NodeImage other : image.nodes().values())
             if (other.status() == NodeStatus.UP && wanted.test(other.id()))
-                send(other.id(), new ReportLoads(getContext().getSelf().narrow()));
+                send(other.id(), new ReportLoads(getContext().getSelf().unsafeUpcast()));
     }
 
-    private Behavior<Object> onReportLoads(ReportLoads ask) {
+    private Behavior<Command> onReportLoads(ReportLoads ask) {
         meter.measure(SteadyTime.millis()).forEach(ask.replyTo()::tell);
         return this;
     }
 
-    private Behavior<Object> onLoads(Loads loads) {
+    private Behavior<Command> onLoads(Loads loads) {
         if (balancer != null) balancer.onLoads(loads, SteadyTime.millis());
         return this;
     }
 
-    private Behavior<Object> onForward(Forward forward) {
+    private Behavior<Command> onForward(Forward forward) {
         send(node.metadata().image().controllerNode(), forward.question());
         return this;
     }
 
-    private Behavior<Object> onStart(StartBalance start) {
+    private Behavior<Command> onStart(StartBalance start) {
         startWanted = true;
         return onDescribe(new DescribeBalance(List.of(), start.replyTo()));
     }
 
-    private Behavior<Object> onDescribe(DescribeBalance question) {
+    private Behavior<Command> onDescribe(DescribeBalance question) {
         if (questions.isEmpty()) {
             balancer();
             measure(node.metadata().image(), id -> true);
@@ -207,8 +222,8 @@ public final class BalancerHost extends AbstractBehavior<Object> {
         return this;
     }
 
-    /** Those that ask the same share one plan. */
-    private Behavior<Object> onAnswer() {
+    /** Answers the waiting requests. Those with the same drained nodes share one plan. */
+    private Behavior<Command> onAnswer() {
         List<DescribeBalance> asked = List.copyOf(questions);
         questions.clear();
         MetadataImage image = node.metadata().image();
@@ -224,7 +239,7 @@ public final class BalancerHost extends AbstractBehavior<Object> {
     }
 
     private void send(int to, BalanceMessage message) {
-        if (to == node.id()) getContext().getSelf().tell(message);
+        if (to == node.id()) getContext().getSelf().tell(new Received(message));
         else
             node.addresses()
                     .apply(to)

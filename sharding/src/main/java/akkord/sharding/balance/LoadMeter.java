@@ -22,11 +22,14 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads off this node's logs how large they are, and what was written and read since it last looked. Sends no partition a message. */
+/**
+ * Measures the size of this node's logs and the bytes written and read since the last measurement. Sends no messages to
+ * partitions.
+ */
 final class LoadMeter {
     private static final Logger LOG = LoggerFactory.getLogger(LoadMeter.class);
 
-    /** What fits a message among nodes. */
+    /** Keeps a message between nodes below the size limit. */
     private static final int REPLICAS_PER_MESSAGE = 500;
 
     private final BalanceContext node;
@@ -60,7 +63,7 @@ final class LoadMeter {
                     && !partition.addingReplicas().contains(node.id())) continue;
             Reading reading = new Reading(
                     view.topicId(), partition.partitionEpoch(), view.logEndOffset(), log.bytesRead(), nowMillis);
-            // what a follower reads to catch up is no lasting load
+            // skip the traffic while a follower catches up, because that load is temporary
             if (partition.inSyncReplicas().size() == partition.replicas().size()) next.put(view.partition(), reading);
             loads.add(load(view, log, reading));
         }
@@ -93,7 +96,10 @@ final class LoadMeter {
         return parts;
     }
 
-    /** Folders may share a disk. Some network file systems say that they have all the bytes that a number can count. */
+    /**
+     * The free bytes, counting a shared disk once. Capped, because some network file systems report the largest
+     * possible number.
+     */
     private long usableBytes() {
         Set<FileStore> disks = new HashSet<>();
         double bytes = 0;

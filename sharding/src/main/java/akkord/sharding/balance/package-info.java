@@ -1,6 +1,6 @@
 /**
- * Runs the balancer where the controller runs, and measures on every node what its replicas cost. Knows messages, metadata and the
- * partitions of this node; what moves is decided in {@code akkord.actors.balance}.
+ * Runs the balancer on the controller's node, and measures the load of the replicas on every node. Depends on messages,
+ * metadata and the local partitions; moves are planned in {@code akkord.actors.balance}.
  */
 @NullMarked
 package akkord.sharding.balance;

@@ -1,6 +1,6 @@
 package akkord.sharding.cli;
 
-/** A command ends without having done all it was asked. The message is a sentence a person can act on. */
+/** A command failed or finished only in part. The message is a sentence a person can act on. */
 public final class CommandFailedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

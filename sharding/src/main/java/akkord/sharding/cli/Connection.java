@@ -32,7 +32,7 @@ public final class Connection {
     @Mixin
     private final SecurityOptions security = new SecurityOptions();
 
-    /** A new connection to that node, or to the first of them that answers. */
+    /** Connects to the given node, or to the first of several that responds. */
     public AkkordClient open() throws InterruptedException {
         return servers.size() == 1 ? open(servers.get(0)) : servers().any();
     }
@@ -41,7 +41,7 @@ public final class Connection {
         return new Servers(servers, this::open);
     }
 
-    /** The same to another one. */
+    /** Connects to another node with the same security options. */
     public AkkordClient open(ServerAddress other) {
         AkkordClient.silenceTransport();
         try {

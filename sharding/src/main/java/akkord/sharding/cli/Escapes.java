@@ -8,7 +8,7 @@ public final class Escapes {
 
     private Escapes() {}
 
-    /** @throws IllegalArgumentException with a sentence, at an escape that means nothing */
+    /** @throws IllegalArgumentException for an invalid escape, with a message for the user */
     public static byte[] bytes(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         int i = 0;

@@ -12,19 +12,19 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The cluster's events as lines, as they come.
+ * Prints the cluster's events as they arrive, one per line.
  *
- * @param isWanted which of them
- * @param words for people: what stands behind the time
+ * @param isWanted selects the events to print
+ * @param words formats the text after the timestamp
  */
 public record EventPrinter(
         OutputFormat output, Predicate<ClusterEvent> isWanted, Function<ClusterEvent, String> words) {
 
     /**
-     * Until interrupted, or the node ends the stream, or nobody reads the lines.
+     * Prints until interrupted, until the node ends the stream, or until the output is closed.
      *
-     * @param last of the events from before, the latest so many first
-     * @param max lines at most
+     * @param last how many past events to request first
+     * @param max the maximum number of lines
      */
     public void print(Connection connection, int last, long max, PrintWriter out) throws InterruptedException {
         try (AkkordClient client = connection.open();
@@ -36,7 +36,7 @@ public record EventPrinter(
                 if (!isWanted.test(event)) continue;
                 printed++;
                 out.println(line(event));
-                // println swallows a closed pipe; this flushes and tells.
+                // println ignores a closed pipe; checkError flushes and reports it.
                 if (out.checkError()) return;
             }
         }

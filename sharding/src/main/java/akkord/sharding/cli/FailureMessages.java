@@ -25,7 +25,7 @@ public final class FailureMessages {
 
     private FailureMessages() {}
 
-    /** Answers {@code commandLine}, which from now on fails in sentences. */
+    /** Installs the failure handlers on {@code commandLine} and returns it. */
     public static CommandLine install(CommandLine commandLine) {
         tellExitCodes(commandLine);
         return commandLine
@@ -58,7 +58,7 @@ public final class FailureMessages {
         return CommandLine.ExitCode.USAGE;
     }
 
-    /** What a person is told. */
+    /** The error message for the user. */
     public static String sentence(Throwable why) {
         if (why instanceof NoSuchFileException none) return "There is no file " + none.getFile() + ".";
         if (why instanceof AccessDeniedException denied) return "The file " + denied.getFile() + " may not be read.";

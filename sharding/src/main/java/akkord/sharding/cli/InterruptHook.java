@@ -4,8 +4,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets Ctrl-C or SIGTERM end a command the way it would end by itself: the action tells it to stop, then
- * the JVM waits for it, but not for ever. Close it when the command is done.
+ * Ends a command gracefully on Ctrl-C or SIGTERM: the shutdown hook signals the command to stop and waits a limited
+ * time for it. Close the hook when the command is done.
  */
 public final class InterruptHook implements AutoCloseable {
 
@@ -29,7 +29,7 @@ public final class InterruptHook implements AutoCloseable {
         });
     }
 
-    /** @param ending does all that is left to do, because the command itself cannot be woken */
+    /** @param ending does all remaining cleanup, for a command that cannot be interrupted */
     public static InterruptHook runs(Runnable ending) {
         return new InterruptHook(new CountDownLatch(0), ending);
     }

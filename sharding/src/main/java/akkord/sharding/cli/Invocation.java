@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** How a command was called: its options and its streams, by the specification that picocli fills in before it runs. */
+/** Gives access to a command's options and output streams through the {@link CommandSpec} that picocli injects. */
 public final class Invocation {
 
     private Invocation() {}

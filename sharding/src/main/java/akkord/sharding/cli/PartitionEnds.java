@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Where the partitions of a topic end: only the node that leads one knows. */
+/** Fetches the end offsets of a topic's partitions, which only their leaders know. */
 public final class PartitionEnds {
 
     private final String topic;
@@ -23,16 +23,16 @@ public final class PartitionEnds {
     private final Map<Integer, List<PartitionDescription>> byLeader = new HashMap<>();
     private @Nullable ServerRefusedException unanswered;
 
-    /** @param connect to another node */
+    /** @param connect opens a connection to another node */
     public PartitionEnds(String topic, Function<ServerAddress, AkkordClient> connect) {
         this.topic = topic;
         this.connect = connect;
     }
 
     /**
-     * What {@code client}'s node says of the partitions, completed by what their leaders say.
+     * Completes the descriptions from {@code client}'s node with the end offsets from the leaders.
      *
-     * @throws CommandFailedException one has no leader that can be asked
+     * @throws CommandFailedException if a partition has no leader that reports its end
      */
     public List<PartitionDescription> of(AkkordClient client, List<PartitionDescription> partitions)
             throws InterruptedException {
@@ -46,7 +46,7 @@ public final class PartitionEnds {
         return complete;
     }
 
-    /** The same, without the ends of those that have no such leader. */
+    /** Like {@link #of}, but a partition without a reachable leader is returned without its end offset. */
     public List<PartitionDescription> asFarAsKnown(AkkordClient client, List<PartitionDescription> partitions)
             throws InterruptedException {
         List<PartitionDescription> complete = new ArrayList<>(partitions.size());

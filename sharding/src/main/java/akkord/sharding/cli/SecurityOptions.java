@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The options that say how to encrypt and who calls. No secret is an argument: other users of a machine can read those. */
+/**
+ * The options for TLS and authentication. No secret is passed as an argument, because other users of the machine can
+ * read arguments.
+ */
 @Command
 final class SecurityOptions {
     private static final String TRUST_STORE = "javax.net.ssl.trustStore";

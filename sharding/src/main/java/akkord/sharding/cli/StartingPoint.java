@@ -15,20 +15,20 @@ public interface StartingPoint {
 
     StartingPoint EARLIEST = partition ->
             Start.newBuilder().setEarliest(Earliest.getDefaultInstance()).build();
-    /** Where the partition ended when it was described, if that is known: so it stays the same place later. */
+    /** The partition's end offset when it was described, if known, so that the position does not move later. */
     StartingPoint LATEST = partition -> partition.hasHighWatermark()
             ? Start.newBuilder().setOffset(end(partition)).build()
             : Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
 
-    /** For readers of committed records it ends where a transaction is open. */
+    /** The last stable offset if known, since readers of committed records stop at an open transaction. */
     private static long end(PartitionDescription partition) {
         return partition.hasLastStableOffset() ? partition.getLastStableOffset() : partition.getHighWatermark();
     }
 
-    /** What to ask of that partition. */
+    /** The start position to request for the partition. */
     Start of(PartitionDescription partition);
 
-    /** Whether it cannot be said without knowing where the partition ends. */
+    /** Whether {@link #of} needs the partition's end offset. */
     default boolean countsFromTheEnd() {
         return false;
     }

@@ -21,23 +21,25 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * One connection to one node, made when first used. Any thread; each stream that it opens belongs to one
- * thread. Every failure is a {@link ServerRefusedException} with a sentence.
+ * A connection to one node, opened on first use. Thread-safe; each stream that it opens belongs to one thread. Every
+ * failure is a {@link ServerRefusedException} with a readable message.
  */
 public final class AkkordClient implements AutoCloseable {
 
-    /** An answer above this is refused. Bytes; fits a fetch of the largest record a node may be set to take. */
+    /**
+     * The response size limit in bytes. It fits a fetch of the largest record that a node can be configured to accept.
+     */
     public static final int ANSWER_BYTES_MAX = 128 << 20;
 
-    /** What a produce stream may have sent without an answer before it waits. Bytes. */
+    /** The unanswered bytes at which a produce stream blocks. */
     public static final long IN_FLIGHT_BYTES_MAX = 8L << 20;
 
-    /** Answers a fetch stream asks for ahead of its reader. */
+    /** The number of responses that a fetch stream prefetches. */
     public static final int ANSWERS_AHEAD = 4;
 
     private static final Duration CLOSE_AT_MOST = Duration.ofSeconds(2);
     private static final Duration PING_EVERY = Duration.ofSeconds(20);
-    // Held for as long as the program runs: a logger that nobody holds forgets its level.
+    // Kept in a static field: a logger that is garbage collected loses its level.
     private static final Logger GRPC_LOGGER = Logger.getLogger("io.grpc");
 
     private final ServerAddress server;
@@ -65,10 +67,13 @@ public final class AkkordClient implements AutoCloseable {
                 .build();
     }
 
-    /** For a tool that tells of failures itself. It holds for the whole JVM, so a library must not call it. */
+    /**
+     * Turns gRPC's logging off, for tools that report failures themselves. It affects the whole JVM, so a library must
+     * not call it.
+     */
     public static void silenceTransport() {
         GRPC_LOGGER.setLevel(Level.OFF);
-        // Else the transport starts the node's logging, at its own chatty level, only to say nothing of use.
+        // Otherwise Netty initializes the node's logging, at a verbose level.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
     }
 
@@ -91,7 +96,7 @@ public final class AkkordClient implements AutoCloseable {
         return call(method, request, answerWithin);
     }
 
-    /** The same within a deadline of its own. */
+    /** Makes a unary call with the given deadline. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration within) throws InterruptedException {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(within.toMillis(), TimeUnit.MILLISECONDS);
         try (AnswerStream<Q, R> answers = new AnswerStream<>(channel.newCall(method, options), request, 2, server)) {
@@ -103,34 +108,42 @@ public final class AkkordClient implements AutoCloseable {
         }
     }
 
-    /** Writes, pipelined. @param listener told of every answer, in the order of the requests */
+    /**
+     * Opens a pipelined produce stream.
+     *
+     * @param listener receives every response, in request order
+     */
     public ProduceStream produceStream(ProduceStream.Listener listener) {
         return new ProduceStream(
                 channel.newCall(Methods.PRODUCE_STREAM, CallOptions.DEFAULT), listener, IN_FLIGHT_BYTES_MAX, server);
     }
 
-    /** Reads on from where {@code request} says. */
+    /** Opens a fetch stream at the positions in {@code request}. */
     public AnswerStream<FetchRequest, FetchResponse> fetchStream(FetchRequest request) {
         return new AnswerStream<>(
                 channel.newCall(Methods.FETCH_STREAM, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
-    /** Finds records by what is in them. */
+    /** Searches for records by content. */
     public AnswerStream<QueryRequest, QueryResponse> query(QueryRequest request) {
         return new AnswerStream<>(channel.newCall(Methods.QUERY, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
-    /** Reads as a member of a group. @param join who it is, and what it reads */
+    /**
+     * Reads as a member of a group.
+     *
+     * @param join the member's group, identity and topics
+     */
     public AnswerStream<ConsumeRequest, ConsumeResponse> consume(JoinConsumers join) {
         return talk(Methods.CONSUME, ConsumeRequest.newBuilder().setJoin(join).build());
     }
 
-    /** Any call with streams in both directions. */
+    /** Opens a bidirectional streaming call. */
     public <Q, R> AnswerStream<Q, R> talk(MethodDescriptor<Q, R> method, Q first) {
         return AnswerStream.talk(channel.newCall(method, CallOptions.DEFAULT), first, ANSWERS_AHEAD, server);
     }
 
-    /** What happens in the cluster from now on, and the {@code last} things before. */
+    /** Streams the cluster's events, starting with the {@code last} most recent ones. */
     public AnswerStream<WatchClusterRequest, ClusterEvent> watch(int last) {
         WatchClusterRequest request =
                 WatchClusterRequest.newBuilder().setLast(last).build();

@@ -9,10 +9,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its answers, pulled: the node may be at most a few answers ahead of the reader, so that a
- * slow reader holds it back. Read by one thread; {@link #close} may be called by any.
+ * The responses of one call, with backpressure: the node is at most a few responses ahead of the reader. Read by one
+ * thread; any thread may call {@link #close}.
  *
- * @param <Q> the request @param <R> an answer
+ * @param <Q> the request type
+ * @param <R> the response type
  */
 public final class AnswerStream<Q, R> implements AutoCloseable {
 
@@ -22,7 +23,11 @@ public final class AnswerStream<Q, R> implements AutoCloseable {
     private @Nullable Status ended;
     private boolean closed;
 
-    /** A request with its answers. @param ahead answers asked for before the first is taken */
+    /**
+     * Starts a call with a single request.
+     *
+     * @param ahead the number of responses to prefetch
+     */
     AnswerStream(ClientCall<Q, R> call, Q request, int ahead, ServerAddress server) {
         this.call = call;
         this.server = server;
@@ -32,7 +37,7 @@ public final class AnswerStream<Q, R> implements AutoCloseable {
         call.halfClose();
     }
 
-    /** A talk, in which the client says more than its first request. */
+    /** Starts a bidirectional call, in which the client can send further requests. */
     static <Q, R> AnswerStream<Q, R> talk(ClientCall<Q, R> call, Q first, int ahead, ServerAddress server) {
         return new AnswerStream<>(call, server, first, ahead);
     }
@@ -45,20 +50,20 @@ public final class AnswerStream<Q, R> implements AutoCloseable {
         call.sendMessage(first);
     }
 
-    /** In a talk only; lost if the stream has ended. */
+    /** Sends a request on a bidirectional call. It is dropped if the stream has ended. */
     public synchronized void say(Q request) {
         if (ended == null && !closed) call.sendMessage(request);
     }
 
-    /** In a talk only: the server may end it. */
+    /** Half-closes a bidirectional call, so that the server can end it. */
     public synchronized void sayNoMore() {
         if (ended == null && !closed) call.halfClose();
     }
 
     /**
-     * The next answer, waiting for it; null at the end, also after {@link #close}.
+     * Waits for the next response. Returns null at the end of the stream or after {@link #close}.
      *
-     * @throws ServerRefusedException the call failed; everything that came before has been given
+     * @throws ServerRefusedException if the call failed, after all earlier responses have been returned
      */
     public @Nullable R next() throws InterruptedException {
         R answer;
@@ -74,12 +79,16 @@ public final class AnswerStream<Q, R> implements AutoCloseable {
         return answer;
     }
 
-    /** Whether {@link #next} would answer without waiting. */
+    /** Whether {@link #next} would return without blocking. */
     public synchronized boolean hasNext() {
         return !answers.isEmpty() || ended != null || closed;
     }
 
-    /** Waits for that, but at most {@code nanos}. @return whether it was so in time */
+    /**
+     * Waits at most {@code nanos} for {@link #hasNext} to become true.
+     *
+     * @return false on timeout
+     */
     public synchronized boolean awaitNext(long nanos) throws InterruptedException {
         long end = System.nanoTime() + nanos;
         for (long left = nanos; left > 0; left = end - System.nanoTime()) {

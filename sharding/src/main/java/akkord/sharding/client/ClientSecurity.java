@@ -62,7 +62,7 @@ public final class ClientSecurity {
         return withCertificate(chain, key, "");
     }
 
-    /** The same with a key that may be encrypted. */
+    /** Mutual TLS with PEM files and a key that may be encrypted. */
     public ClientSecurity withCertificate(Path chain, Path key, String password) {
         return with(keys -> keys.identifyByPem(chain, key, password));
     }
@@ -72,7 +72,7 @@ public final class ClientSecurity {
         return with(keys -> keys.identifyByStore(store, password));
     }
 
-    /** Basic credentials with every call; without TLS they can be read on the way. */
+    /** Sends basic credentials with every call. Without TLS they travel unencrypted. */
     public ClientSecurity withPassword(String user, String password) {
         if (user.contains(":")) throw new IllegalArgumentException("basic credentials cannot name a user with a colon");
         String basic = "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
@@ -84,7 +84,7 @@ public final class ClientSecurity {
         return with(AUTHORIZATION, () -> "Bearer " + token.get());
     }
 
-    /** The name by which quotas know this client; ASCII. */
+    /** Sets the client id that quotas apply to. It must be ASCII. */
     public ClientSecurity withClientId(String clientId) {
         return with("client-id", () -> clientId);
     }

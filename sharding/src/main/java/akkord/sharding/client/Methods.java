@@ -67,7 +67,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.protobuf.ProtoUtils;
 
-/** Every call there is, by name. The generated ones are private to clients that need an actor system. */
+/**
+ * The method descriptors of the gRPC calls. The generated ones are private to the clients that need an actor system.
+ */
 public final class Methods {
 
     public static final MethodDescriptor<CreateTopicRequest, CreateTopicResponse> CREATE_TOPIC =

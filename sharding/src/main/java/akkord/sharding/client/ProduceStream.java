@@ -11,12 +11,12 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes pipelined: requests go out without waiting for answers, up to a bound of unanswered bytes. Sent
- * to by one thread. A refused request does not end the stream; the listener sees it.
+ * A pipelined produce stream: requests are sent without waiting for responses, up to a limit of unanswered bytes. Only
+ * one thread may send. A refused request does not end the stream; the listener gets the error.
  */
 public final class ProduceStream implements RequestStream, AutoCloseable {
 
-    /** Told of answers on the connection's thread, in the order of the requests; must not block. */
+    /** Receives the responses on the connection's thread, in request order. Must not block. */
     @FunctionalInterface
     public interface Listener {
         void answered(ProduceRequest request, ProduceResponse response);
@@ -45,7 +45,7 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
         call.request(Integer.MAX_VALUE);
     }
 
-    /** First waits while too much is unanswered or the connection is full. */
+    /** Blocks while too many bytes are in flight or the connection is not ready. */
     @Override
     public void send(ProduceRequest request) throws InterruptedException {
         synchronized (this) {
@@ -99,7 +99,8 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
                 }
             }
             listener.answered(request, response);
-            // Only now does the request stop counting: whoever waits for the end sees every answer delivered.
+            // Count the request as done only after the listener ran, so that a thread in finish() sees every response
+            // delivered.
             synchronized (ProduceStream.this) {
                 inFlightBytes -= request.getSerializedSize();
                 unansweredRecords -= request.getRecordsCount();

@@ -3,20 +3,20 @@ package akkord.sharding.client;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import java.time.Duration;
 
-/** Takes requests that write, and does not wait for the answers to each. Sent to by one thread. */
+/** Sends produce requests without waiting for each response. Only one thread may send. */
 public interface RequestStream {
 
-    /** @throws ServerRefusedException the stream has ended; what was sent and not answered may have been written */
+    /** @throws ServerRefusedException if the stream has ended; unanswered requests may have been written */
     void send(ProduceRequest request) throws InterruptedException;
 
     /**
-     * Says that no more will be sent and waits for every answer.
+     * Half-closes the stream and waits for all responses.
      *
-     * @param atMost for each of them: under a quota all together may take any time
-     * @throws ServerRefusedException some answers never came: see {@link #unansweredRecords}
+     * @param atMost the timeout per response; under a quota the total time is unbounded
+     * @throws ServerRefusedException if some responses never came; see {@link #unansweredRecords}
      */
     void finish(Duration atMost) throws InterruptedException;
 
-    /** Records sent whose fate is unknown. */
+    /** The number of records that were sent but not answered. */
     long unansweredRecords();
 }

@@ -10,7 +10,7 @@ public final class ServerRefusedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** How gRPC introduces the last words of who cannot understand it. */
+    /** The text that gRPC puts before the debug data of a peer that reports a protocol error. */
     private static final String FAREWELL = "PROTOCOL_ERROR, debug data: ";
 
     private static final Pattern HUNG_UP =
@@ -27,13 +27,13 @@ public final class ServerRefusedException extends RuntimeException {
         return new ServerRefusedException(status.getCode(), sentence(status, server));
     }
 
-    /** Of a part of a request, or of one request of a stream. */
+    /** Converts the failure of part of a request, or of one request of a stream. */
     public static ServerRefusedException of(Failure failure) {
         return new ServerRefusedException(
                 Status.fromCodeValue(failure.getCode()).getCode(), failure.getMessage());
     }
 
-    /** Why, as gRPC classifies it. */
+    /** The gRPC status code. */
     public Status.Code code() {
         return code;
     }
@@ -57,7 +57,7 @@ public final class ServerRefusedException extends RuntimeException {
         if (description.contains("First received frame was not SETTINGS. Hex dump for first 5 bytes: 1503"))
             return "The port " + server + " speaks TLS, and this client does not.";
 
-        // what a port says that speaks another protocol, such as Kafka's
+        // the reply of a port that speaks another protocol, such as Kafka's
         int told = description.indexOf(FAREWELL);
         if (told >= 0)
             return "There is no gRPC at " + server + ": " + description.substring(told + FAREWELL.length()) + ".";

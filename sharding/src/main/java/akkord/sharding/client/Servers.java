@@ -13,22 +13,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that a client may ask: those it was told, and those it has learned of from them. */
+/** The nodes that a client can connect to: the configured ones, and those it has discovered through them. */
 public final class Servers {
 
-    /** Longer than a cluster takes to begin anew. */
+    /** Longer than a cluster takes to re-form. */
     private static final Duration SEARCH_AT_MOST = Duration.ofMinutes(2);
 
     private static final long PAUSE_MILLIS = 500;
     private static final Duration REMARK_EVERY = Duration.ofSeconds(10);
 
-    /** Of several nodes one may be frozen. */
+    /** The timeout per node when several are known, because one of them may be frozen. */
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(10);
 
-    /** A conversation with one node, which can be gone on with at another one. */
+    /** An exchange with one node that can be resumed on another. */
     @FunctionalInterface
     public interface Conversation {
-        /** @return null when all is said; else why it goes no further for now, empty if that is not worth a word */
+        /**
+         * @return null when finished; otherwise the reason to resume on another node, empty if it need not be printed
+         */
         @Nullable
         String with(AkkordClient node) throws InterruptedException;
     }
@@ -45,9 +47,9 @@ public final class Servers {
     }
 
     /**
-     * The first one that answers.
+     * Connects to the first node that responds.
      *
-     * @throws ServerRefusedException none does; what the last one said
+     * @throws ServerRefusedException the last node's error, if none responds
      */
     public AkkordClient any() throws InterruptedException {
         ServerRefusedException last = null;
@@ -68,7 +70,7 @@ public final class Servers {
         throw java.util.Objects.requireNonNull(last, "no server");
     }
 
-    /** Adds the nodes that this one knows. */
+    /** Adds the cluster's nodes, as reported by {@code node}. */
     public void learn(AkkordClient node) throws InterruptedException {
         DescribeClusterRequest request = DescribeClusterRequest.getDefaultInstance();
         List<NodeDescription> nodes = (known.size() == 1
@@ -79,7 +81,10 @@ public final class Servers {
             if (other.getGrpcPort() > 0) known.add(new ServerAddress(other.getHost(), other.getGrpcPort()));
     }
 
-    /** Goes on with another node whenever one goes away, until all is said or {@link #end} is called. */
+    /**
+     * Runs the conversation, failing over to another node whenever one goes away, until it finishes or {@link #end} is
+     * called.
+     */
     public void follow(Conversation conversation, @Nullable PrintWriter remarks) throws InterruptedException {
         AkkordClient node = any();
         while (true) {
@@ -100,13 +105,15 @@ public final class Servers {
         }
     }
 
-    /** It may answer and still know nothing of the others, or be frozen. */
+    /**
+     * Moves an address to the end of the list. Its node may be frozen, or may respond while cut off from the others.
+     */
     public void askLast(ServerAddress address) {
         known.remove(address);
         known.add(address);
     }
 
-    /** Where one thing stays wrong for long, every attempt would say so. */
+    /** Prints a remark, rate-limited so that a lasting failure is not reported on every attempt. */
     private void remark(PrintWriter remarks, String what) {
         long now = System.nanoTime();
         if (remarked && now - lastRemark < REMARK_EVERY.toNanos()) return;
@@ -116,7 +123,7 @@ public final class Servers {
         remarks.flush();
     }
 
-    /** Null once {@link #end} was called. */
+    /** Retries until a node responds. Returns null once {@link #end} was called. */
     private @Nullable AkkordClient search() throws InterruptedException {
         long end = System.nanoTime() + SEARCH_AT_MOST.toNanos();
         while (!ended.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -129,7 +136,7 @@ public final class Servers {
         return null;
     }
 
-    /** Nothing is gone on with any more. Any thread. */
+    /** Stops all further failover. Thread-safe. */
     public void end() {
         ended.countDown();
     }
@@ -138,7 +145,7 @@ public final class Servers {
         return ended.getCount() == 0;
     }
 
-    /** Another one than {@code lost}, which is closed; waits for one, and rethrows {@code why} unless that helps. */
+    /** Closes {@code lost} and waits for a node that responds. Rethrows {@code why} if failover cannot help. */
     public AkkordClient instead(AkkordClient lost, ServerRefusedException why) throws InterruptedException {
         if (!mayGoOn(why)) throw why;
         lost.close();
@@ -148,7 +155,10 @@ public final class Servers {
         return next;
     }
 
-    /** A stream ends when its token does. The search for a node shows the present credentials, and fails if those are bad too. */
+    /**
+     * UNAUTHENTICATED is retried because a stream ends when its token expires. The reconnect uses the current
+     * credentials, and fails if those are invalid too.
+     */
     private static boolean mayGoOn(ServerRefusedException why) {
         return isAway(why) || why.code() == Status.Code.UNAUTHENTICATED;
     }

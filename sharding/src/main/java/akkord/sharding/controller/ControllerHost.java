@@ -25,28 +25,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the controller on this node while this node leads the journal, and keeps the {@link ControllerLink}
- * pointing at whoever is the controller: the one here, or the one another node has announced. Every node is told
- * directly: the receptionist would tell the others only with its gossip.
+ * Runs the controller while this node leads the journal, and keeps the {@link ControllerLink} pointing at the current
+ * controller: the local one, or the one that another node announced. Announcements go directly to every node, because
+ * Akka's receptionist spreads changes only by gossip.
  */
 public final class ControllerHost {
 
-    /** What the actor understands. */
+    /** The actor's messages. */
     public sealed interface Command {}
 
-    /** This node leads the journal, or does so no more. @param term grows with every leader */
+    /**
+     * This node has gained or lost the leadership of the journal.
+     *
+     * @param term increases with every new leader
+     */
     public record JournalLeadership(boolean leads, long term) implements Command {}
 
-    /** The node stops: so does the controller here, and {@code stopped} completes once it has ended. */
+    /** Stops the local controller because the node is stopping. {@code stopped} completes once it has terminated. */
     public record Stop(CompletableFuture<Done> stopped) implements Command {}
 
     /**
-     * From the controller's node to the others: the controller is there.
+     * Sent by the controller's node to the others to announce the controller.
      *
-     * @param term of the journal's leadership: the latest counts, however late an earlier one's message comes
-     * @param controller null: no more, and no other is known yet
-     * @param imageVersion of the cluster's image at least, so that who misses the last update notices
-     * @param quorum as the journal's leader knows it
+     * @param term the journal's term; announcements of an earlier term are ignored
+     * @param controller null if the controller has stopped and no successor is known yet
+     * @param imageVersion a lower bound of the metadata version, so that a node notices a missed update
+     * @param quorum the quorum as seen by the journal's leader
      */
     record Announcement(
             long term,
@@ -56,7 +60,7 @@ public final class ControllerHost {
             JournalQuorum quorum)
             implements Command, ControllerMessage {}
 
-    /** That node does not answer: if it is the controller's, requests had better wait for the next. */
+    /** A node is not responding. If it runs the controller, requests wait for the next controller. */
     public record Suspected(int nodeId) implements Command {}
 
     private record MemberIsUp(Member member) implements Command {}
@@ -82,14 +86,14 @@ public final class ControllerHost {
     private long ownTerm;
     private int started;
     private @Nullable ActorRef<ControllerCommand> hosted;
-    /** Told to stop, and not ended yet. */
+    /** The previous controller, while it is stopping. */
     private @Nullable ActorRef<Void> ending;
 
     private Announcement elsewhere = new Announcement(0, -1, null, 0, JournalQuorum.UNKNOWN);
 
     /**
-     * @param restartBackoff how long to wait after the controller failed while this node leads on
-     * @param announceInterval how often the others are told again
+     * @param restartBackoff the delay before restarting a failed controller while this node still leads
+     * @param announceInterval how often the announcement is repeated
      */
     public record Waits(Duration restartBackoff, Duration announceInterval) {}
 
@@ -113,7 +117,7 @@ public final class ControllerHost {
         this.cluster = Cluster.get(context.getSystem());
     }
 
-    /** @param imageVersion of the image on this node */
+    /** @param imageVersion supplies the version of this node's metadata image */
     public static Behavior<Command> create(
             int nodeId,
             ControllerLink link,
@@ -170,7 +174,7 @@ public final class ControllerHost {
         elsewhere = news;
         quorum.announced(news.quorum());
         ActorRef<ControllerCommand> now = news.controller();
-        // two for a moment: the earlier one can decide nothing any more
+        // two controllers may overlap briefly; the one with the earlier term can no longer persist decisions
         boolean ownIsLater = hosted != null && ownTerm > news.term();
         if (ownIsLater) return Behaviors.same();
         if (now != null) link.found(now);
@@ -179,7 +183,7 @@ public final class ControllerHost {
         return Behaviors.same();
     }
 
-    /** If it is there after all, its next announcement brings it back. */
+    /** If the suspicion is wrong, the controller's next announcement restores the link. */
     private Behavior<Command> onSuspected(Suspected suspected) {
         ActorRef<ControllerCommand> there = elsewhere.controller();
         if (there != null && elsewhere.nodeId() == suspected.nodeId()) link.lost(there);
@@ -220,7 +224,7 @@ public final class ControllerHost {
         return Behaviors.same();
     }
 
-    /** Not before its predecessor here has ended: both would write as the same persistence id. */
+    /** Does nothing until the previous local controller has terminated, because both use the same persistence id. */
     private void startController() {
         if (hosted != null || ending != null) return;
         Behavior<ControllerCommand> behavior;

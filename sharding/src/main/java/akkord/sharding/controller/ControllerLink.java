@@ -23,8 +23,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the controller directly where it is known, on this node or another; where it is not, the request
- * waits, in a bounded number, until it is found. Any thread.
+ * Sends requests to the controller, on this node or another. While no controller is known, a bounded number of requests
+ * wait for one. Thread-safe.
  */
 public final class ControllerLink implements ControllerAccess {
 
@@ -36,18 +36,18 @@ public final class ControllerLink implements ControllerAccess {
     private final List<Consumer<ActorRef<ControllerCommand>>> listeners = new ArrayList<>();
     private final List<LongConsumer> versionListeners = new ArrayList<>();
 
-    /** Who waits for an answer, and of which reign. */
+    /** The pending requests, each with the tenure of the controller it was sent to. */
     private final Map<CompletableFuture<?>, Reign> asked = new ConcurrentHashMap<>();
 
     private @Nullable Reign present;
     private long reigns;
 
-    /** As long as one controller is known without a break. */
+    /** A period during which one controller is known without interruption. */
     private record Reign(ActorRef<ControllerCommand> controller, long number) {}
 
     /**
-     * @param waitingMax requests that may wait for a controller
-     * @param askedMax requests that may be under way to one
+     * @param waitingMax the limit of requests that wait for a controller
+     * @param askedMax the limit of requests in flight
      */
     public ControllerLink(ActorSystem<?> system, Duration askTimeout, int waitingMax, int askedMax) {
         this.askedMax = askedMax;
@@ -64,7 +64,7 @@ public final class ControllerLink implements ControllerAccess {
             Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
             CompletableFuture<R> answer = Asks.ask(system, reign.controller(), left, command);
             asked.put(answer, reign);
-            // whoever ended the reign before that has not seen this one among those who asked
+            // if the tenure ended before the put above, this request was not failed with the others
             if (!isPresent(reign)) lose(answer);
             return answer.whenComplete((reply, failure) -> asked.remove(answer));
         });
@@ -79,7 +79,7 @@ public final class ControllerLink implements ControllerAccess {
         return reign.equals(present);
     }
 
-    /** Who waits for the answer of a controller that is gone would wait in vain. */
+    /** Fails the requests sent to a lost controller, which would otherwise wait for their timeout. */
     private void failThoseWhoAsked(Reign ended) {
         asked.forEach((answer, reign) -> {
             if (reign.equals(ended)) lose(answer);
@@ -103,7 +103,7 @@ public final class ControllerLink implements ControllerAccess {
         if (now != null) listener.accept(now.controller());
     }
 
-    /** Calls {@code listener} whenever the controller tells which version the image has at least. */
+    /** Calls {@code listener} with the minimum metadata version of each announcement. */
     public synchronized void listenToVersions(LongConsumer listener) {
         versionListeners.add(listener);
     }
@@ -116,7 +116,7 @@ public final class ControllerLink implements ControllerAccess {
         told.forEach(listener -> listener.accept(version));
     }
 
-    /** From now on this is the controller. */
+    /** Makes {@code ref} the current controller. */
     void found(ActorRef<ControllerCommand> ref) {
         Reign former;
         Reign begun;
@@ -135,7 +135,7 @@ public final class ControllerLink implements ControllerAccess {
         told.forEach(listener -> listener.accept(ref));
     }
 
-    /** Nobody is known to be the controller, if this one was. */
+    /** Clears the current controller if it is {@code ref}. */
     void lost(ActorRef<ControllerCommand> ref) {
         Reign ended;
         synchronized (this) {

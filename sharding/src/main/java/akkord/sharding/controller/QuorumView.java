@@ -4,15 +4,15 @@ import akkord.protocol.door.kafka.handler.JournalQuorum;
 import java.util.function.Supplier;
 
 /**
- * Who votes in the journal, as the cluster knows it: a node that does not lead it knows neither how far the others are nor
- * the term, and one that does not vote knows nothing. So the controller's node tells with its announcements.
+ * The cluster's view of the journal's quorum. A follower knows neither the others' progress nor the term, and a
+ * non-voter knows nothing, so the controller's node includes the quorum in its announcements.
  */
 public final class QuorumView {
 
     private final Supplier<JournalQuorum> here;
     private volatile JournalQuorum announced = JournalQuorum.UNKNOWN;
 
-    /** @param here as this node's journal knows it */
+    /** @param here supplies the quorum as seen by this node's journal */
     public QuorumView(Supplier<JournalQuorum> here) {
         this.here = here;
     }
@@ -29,7 +29,7 @@ public final class QuorumView {
     public JournalQuorum latest() {
         JournalQuorum own = here.get();
         JournalQuorum other = announced;
-        // the term is that of a node's own leadership: the present leader's is the highest
+        // each view carries the term of its own node's leadership, so the current leader's is the highest
         return own.term() >= other.term() ? own : other;
     }
 }

@@ -1,6 +1,6 @@
 /**
- * The cluster's controller as this node meets it: hosting it while this node leads the journal, finding it
- * wherever it runs, and asking it. Knows the protocol; what a controller decides is not known here.
+ * Hosts the controller while this node leads the journal, locates it on any node, and sends it requests. Depends on the
+ * protocol, not on the controller's logic.
  */
 @NullMarked
 package akkord.sharding.controller;

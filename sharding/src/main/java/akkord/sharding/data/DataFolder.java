@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataFolder implements AutoCloseable {
 
-    /** Made when the node is in a cluster, or forms one. */
+    /** The journal's folder. It is created when the node joins or forms a cluster. */
     private static final String JOURNAL = "journal";
 
     private final Path path;
@@ -26,9 +26,9 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Makes the folder if need be, locks it and checks that it is this node's.
+     * Creates the folder if necessary, locks it and checks that it belongs to this node.
      *
-     * @throws DataFolderException it cannot be made or read, is in use, or belongs to another node
+     * @throws DataFolderException if it cannot be created or read, is in use, or belongs to another node
      */
     public static DataFolder open(Path path, int nodeId) {
         FolderLock lock = null;
@@ -58,10 +58,11 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * A node of 0.1.0 must not begin anew, without its topics, because {@code log.dirs} has come to count.
+     * Keeps a node upgraded from 0.1.0, which ignored {@code log.dirs}, from starting empty in the folder that this
+     * setting names.
      *
      * @param former the folder that 0.1.0 uses with the same settings
-     * @throws DataFolderException that one holds a node from before the upgrade, and {@code named} holds none
+     * @throws DataFolderException if {@code former} holds a node from before the upgrade and {@code named} holds none
      */
     public static void checkNotLeftBehind(Path former, Path named) {
         if (Identity.isIn(named) || !Identity.isIn(former)) return;
@@ -78,7 +79,7 @@ public final class DataFolder implements AutoCloseable {
                 + named);
     }
 
-    /** A start that was refused has left nothing but its node's number, which must not bind the next one. */
+    /** Whether the folder holds only the node id left by a refused start. That id does not bind the next start. */
     static boolean isUnused(Path path, Identity identity) {
         return identity.clusterId() == null && !Files.exists(path.resolve(JOURNAL));
     }
@@ -92,7 +93,11 @@ public final class DataFolder implements AutoCloseable {
         return identity.clusterId();
     }
 
-    /** Remembers the cluster for good. @throws DataFolderException the folder belongs to another one */
+    /**
+     * Stores the cluster id permanently.
+     *
+     * @throws DataFolderException if the folder belongs to another cluster
+     */
     public void joined(String clusterId) {
         String known = identity.clusterId();
         if (clusterId.equals(known)) return;

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All folders of a node: its own, which holds everything that it needs to be who it is, and further ones for records. */
+/** All folders of a node: the main one, which holds its identity and state, and further ones for records. */
 public final class DataFolders implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataFolders.class);
 
-    /** An older build would take the logs that are in them for empty. */
+    /** The feature level that further folders require: an older build would treat the logs in them as empty. */
     private static final int LEVEL_OF_FURTHER_FOLDERS = 2;
 
     private final DataFolder own;
@@ -30,10 +30,11 @@ public final class DataFolders implements AutoCloseable {
     }
 
     /**
-     * Makes what is new, locks all of them and checks that they are this node's. One for records that was used before and cannot
-     * be now does not refuse the start: the node can do without, and so can the others.
+     * Creates new folders, locks all of them and checks that they belong to this node. A known record folder that is
+     * now unusable does not prevent the start: the node runs without it.
      *
-     * @throws DataFolderException one is in use, belongs to another node or cluster, or is new and cannot be made
+     * @throws DataFolderException if a folder is in use, belongs to another node or cluster, or is new and cannot be
+     *     created
      */
     public static DataFolders open(Path path, List<Path> furtherPaths, int nodeId) {
         DataFolder own = DataFolder.open(path, nodeId);
@@ -73,7 +74,7 @@ public final class DataFolders implements AutoCloseable {
                 own.resolve(KnownFolders.FILE));
     }
 
-    /** The node's own. */
+    /** The node's main folder. */
     public DataFolder own() {
         return own;
     }
@@ -86,7 +87,7 @@ public final class DataFolders implements AutoCloseable {
         return further;
     }
 
-    /** The ids of folders that the node had before and was not told of now, by their paths. */
+    /** The ids of folders that the node used before but that are no longer configured, by path. */
     public Map<String, String> absent() {
         return absent;
     }
@@ -96,7 +97,11 @@ public final class DataFolders implements AutoCloseable {
         return own.clusterId();
     }
 
-    /** Remembers the cluster for good. @throws DataFolderException a folder belongs to another one */
+    /**
+     * Stores the cluster id permanently.
+     *
+     * @throws DataFolderException if a folder belongs to another cluster
+     */
     public void joined(String clusterId) {
         own.joined(clusterId);
         further.forEach(folder -> folder.joined(clusterId));

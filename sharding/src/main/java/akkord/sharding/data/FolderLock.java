@@ -13,8 +13,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder held by this process until closed: {@code .lock} is locked by the operating system, so that the death of
- * the process frees it; it also names the holder, for whoever comes second or wants to stop it.
+ * An exclusive lock on a folder. It is an operating system lock on {@code .lock}, so it is released when the process
+ * dies. The file holds the owner's pid, for error messages and {@code akkord stop}.
  */
 public final class FolderLock implements AutoCloseable {
 
@@ -40,7 +40,7 @@ public final class FolderLock implements AutoCloseable {
         return new FolderLock(file);
     }
 
-    /** The process that holds the folder; empty when none does, or it does not say who it is. */
+    /** The pid of the process that holds the lock; empty if the folder is unlocked or the file has no pid. */
     public static OptionalLong holder(Path folder) throws IOException {
         Path path = folder.resolve(FILE);
         if (!Files.exists(path)) return OptionalLong.empty();

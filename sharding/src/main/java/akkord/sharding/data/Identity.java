@@ -9,10 +9,10 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose folder it is; kept in {@code node.properties}.
+ * The node and cluster that own a folder, stored in {@code node.properties}.
  *
- * @param folderId of a {@link RecordFolder}; null: the node's own folder, where all but records is
- * @param format the {@link FeatureLevel} that a build must know to open the folder
+ * @param folderId the id of a {@link RecordFolder}; null for the node's main folder
+ * @param format the {@link FeatureLevel} that a build must support to open the folder
  */
 record Identity(
         int nodeId, @Nullable String clusterId, @Nullable String folderId, int format) {

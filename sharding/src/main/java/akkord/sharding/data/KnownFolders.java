@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids of a node's record folders by their paths, in {@code folders.properties} of its own folder: one that is empty is
- * known by that for a disk that is not mounted. A person removes the line of one that is lost.
+ * The ids of a node's record folders by path, stored in {@code folders.properties} of its main folder. A listed folder
+ * that is empty is treated as an unmounted disk. The operator removes the line of a lost disk.
  */
 final class KnownFolders {
 
@@ -49,7 +49,7 @@ final class KnownFolders {
         return ids.get(folder.toString());
     }
 
-    /** The ids of those that are not among {@code folders}, by their paths. */
+    /** The ids of the known folders that are not in {@code folders}, by path. */
     Map<String, String> without(List<RecordFolder> folders) {
         Map<String, String> others = new TreeMap<>(ids);
         for (RecordFolder folder : folders) others.values().remove(folder.id());
@@ -57,7 +57,9 @@ final class KnownFolders {
         return others;
     }
 
-    /** Adds these, if they are news. One that is not named any more is still known: what it holds may be missed. */
+    /**
+     * Adds new folders to the file. A folder that is no longer configured stays listed, because it may hold replicas.
+     */
     void write(List<RecordFolder> folders) throws IOException {
         Map<String, String> now = without(folders);
         for (RecordFolder folder : folders) now.put(folder.path().toString(), folder.id());

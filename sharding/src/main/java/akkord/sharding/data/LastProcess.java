@@ -8,16 +8,16 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's process that last used the data folder, in {@code life.properties}: from how it ended, its successor
- * knows whether anything it had acknowledged may be gone.
+ * Describes the last process that used the data folder, in {@code life.properties}. The next process uses it to decide
+ * whether acknowledged records may have been lost.
  *
- * @param incarnation as it was registered with the controller; empty where an earlier version has written this
- * @param recordsId as it was registered with the controller: the same as long as nothing acknowledged can have been lost
- * @param boot of the machine it ran on; empty where that cannot be told
- * @param fromDisk whether all that was acknowledged, also by processes before it, was flushed
- * @param stoppedWell whether it flushed everything and closed
- * @param logsWhole whether the logs were recovered on that boot, by this process or one before it: until then they may
- *     end in what a power loss left, however often the node is started
+ * @param incarnation as registered with the controller; empty if an earlier version wrote the file
+ * @param recordsId as registered with the controller; unchanged as long as no acknowledged record can have been lost
+ * @param boot the machine's boot id; empty if unknown
+ * @param fromDisk whether all acknowledged records were flushed, including those of earlier processes
+ * @param stoppedWell whether the process flushed everything and shut down cleanly
+ * @param logsWhole whether the logs were recovered during that boot, by this process or an earlier one; until then
+ *     their tails may be damaged by a power loss, however often the node restarts
  */
 public record LastProcess(
         String incarnation, String recordsId, String boot, boolean fromDisk, boolean stoppedWell, boolean logsWhole) {
@@ -25,12 +25,12 @@ public record LastProcess(
     private static final String FILE = "life.properties";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /** The process that begins now. */
+    /** The entry for the process that is starting now. */
     public static LastProcess beginning(String incarnation, String recordsId, boolean fromDisk, boolean logsWhole) {
         return new LastProcess(incarnation, recordsId, bootId(), fromDisk, false, logsWhole);
     }
 
-    /** Null when there was none, or when it cannot be told. */
+    /** Null if there was no earlier process or the file is unreadable. */
     public static @Nullable LastProcess read(Path folder) {
         try {
             Properties properties = new Properties();
@@ -45,12 +45,12 @@ public record LastProcess(
                     Boolean.parseBoolean(properties.getProperty("stopped-well")),
                     Boolean.parseBoolean(properties.getProperty("logs-whole")));
         } catch (IOException | IllegalArgumentException e) {
-            // as if nothing were known: the node then catches up before it leads
+            // treat it as unknown: the node then catches up before it leads
             return null;
         }
     }
 
-    /** Whether all that it acknowledged is there: its process ended, but not the machine with its page cache. */
+    /** Whether all acknowledged records survived: they were flushed, or the machine has kept its page cache. */
     public boolean keptItsRecords() {
         return stoppedWell || fromDisk || onThisBoot();
     }
@@ -60,7 +60,7 @@ public record LastProcess(
         return !boot.isEmpty() && boot.equals(bootId());
     }
 
-    /** Whether nothing but an ended process can have left its mark on the logs since they were whole. */
+    /** Whether the logs were recovered during this boot, so that only a process crash can have damaged them since. */
     public boolean logsWholeOnThisBoot() {
         return logsWhole && onThisBoot();
     }
@@ -77,7 +77,7 @@ public record LastProcess(
         return new LastProcess(incarnation, recordsId, boot, true, stoppedWell, logsWhole);
     }
 
-    /** Its successor is to look at each log as after a loss of power. */
+    /** Marks the logs so that the next process checks each of them as after a power loss. */
     public LastProcess withFolderAway(String changedRecordsId) {
         return new LastProcess(incarnation, changedRecordsId, boot, fromDisk, false, false);
     }

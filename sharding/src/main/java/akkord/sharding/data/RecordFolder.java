@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder of a node for records only, beside its {@link DataFolder}: held by this process until closed, or missing. One that
- * is somebody else's refuses the start; one that was used before and cannot be now does not, as the node can do without.
+ * An additional folder for records, beside the {@link DataFolder}. It is either locked by this process or unusable. A
+ * folder of another node prevents the start; a known folder that is now unusable does not.
  */
 public final class RecordFolder implements AutoCloseable {
 
@@ -29,11 +29,11 @@ public final class RecordFolder implements AutoCloseable {
     }
 
     /**
-     * Makes it if it is new, locks it and checks that it is this node's.
+     * Creates the folder if it is new, locks it and checks that it belongs to this node.
      *
-     * @param own the node's own folder
-     * @param knownId of the folder that had this path; null: none
-     * @throws DataFolderException it is in use, belongs to another node or cluster, or is new and cannot be made
+     * @param own the node's main folder
+     * @param knownId the id of the folder that had this path before, or null
+     * @throws DataFolderException if it is in use, belongs to another node or cluster, or is new and cannot be created
      */
     static RecordFolder open(DataFolder own, Path path, int nodeId, @Nullable String knownId) {
         FolderLock lock = null;
@@ -85,17 +85,21 @@ public final class RecordFolder implements AutoCloseable {
         return path;
     }
 
-    /** The same wherever the folder is. */
+    /** The folder's id, which stays the same if the folder is moved. */
     public String id() {
         return id;
     }
 
-    /** Why it cannot be used; null: it can. */
+    /** Why the folder is unusable; null if it is usable. */
     public @Nullable String trouble() {
         return trouble;
     }
 
-    /** Remembers the cluster for good. @throws DataFolderException the folder belongs to another one */
+    /**
+     * Stores the cluster id permanently.
+     *
+     * @throws DataFolderException if the folder belongs to another cluster
+     */
     public void joined(String clusterId) {
         Identity known = identity;
         if (known == null || clusterId.equals(known.clusterId())) return;

@@ -10,10 +10,10 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * The cluster's nodes as this one last knew them, in {@code nodes.properties}: after a restart it finds them
- * without being told.
+ * The last known nodes of the cluster, stored in {@code nodes.properties}, so that a restarted node finds them without
+ * {@code --join}.
  *
- * @param addresses of the nodes' cluster ports, by node id, this node's own among them
+ * @param addresses the addresses of the cluster ports by node id, including this node's
  */
 public record RememberedNodes(Map<Integer, HostPort> addresses) {
 
@@ -45,7 +45,7 @@ public record RememberedNodes(Map<Integer, HostPort> addresses) {
         return new RememberedNodes(addresses);
     }
 
-    /** Replaces what was remembered; after a crash the old is there, or the new. */
+    /** Replaces the file atomically. */
     public void write(Path folder) throws IOException {
         StringBuilder text = new StringBuilder("# the nodes of the cluster; written by the node\n");
         new TreeMap<>(addresses).forEach((node, address) -> text.append(NODE)

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** A small file that is replaced whole and flushed, so that a crash leaves the old or the new. */
+/** Replaces a small file atomically and durably: a crash leaves the old or the new content. */
 final class WholeFile {
 
     private WholeFile() {}

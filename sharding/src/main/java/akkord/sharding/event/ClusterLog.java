@@ -24,7 +24,7 @@ public final class ClusterLog implements ClusterEvents {
     private final EventMetrics metrics = new EventMetrics();
     private volatile Consumer<ClusterEvent> shared = event -> {};
 
-    /** @param rememberedMax events kept for those who begin to watch */
+    /** @param rememberedMax the number of past events kept for new watchers */
     public ClusterLog(int nodeId, int rememberedMax, Clock clock) {
         this.nodeId = nodeId;
         this.clock = clock;
@@ -44,12 +44,12 @@ public final class ClusterLog implements ClusterEvents {
         return event;
     }
 
-    /** Of what was told on this node. */
+    /** The metrics of the events that this node reported. */
     public Reporter metrics() {
         return metrics;
     }
 
-    /** For what every node sees for itself: told here, and not to the others. */
+    /** A view for events that every node observes itself. They are logged locally and not sent to other nodes. */
     public ClusterEvents seenByAll() {
         return new ClusterEvents() {
             @Override
@@ -64,19 +64,19 @@ public final class ClusterLog implements ClusterEvents {
         };
     }
 
-    /** From now on {@code others} is given each event that only this node sees; it must not block. */
+    /** Sets the consumer that forwards this node's events to the other nodes. It must not block. */
     void shareWith(Consumer<ClusterEvent> others) {
         shared = others;
     }
 
-    /** Watchers see what another node has told; the log of that node has its line. */
+    /** Adds another node's event for watchers. It is not logged here, because that node has logged it. */
     void remember(ClusterEvent event) {
         ring.add(event);
     }
 
     @Override
     public Source<ClusterEvent, NotUsed> watch(int last) {
-        // Counted now, not when the stream runs: whatever is told from here on is seen.
+        // Take the position now, not when the stream starts, so that no event in between is missed.
         long first = ring.numberOfLatest(last);
         return Source.unfoldAsync(first, number -> ring.at(number)
                 .thenApply(found -> Optional.of(Pair.create(found.number() + 1, found.event()))));

@@ -11,20 +11,20 @@ import akkord.protocol.event.ClusterEvent;
 import akkord.sharding.ask.WellKnown;
 
 /**
- * Sends what this node tells to every other node's cluster log, so that whoever watches sees all of it on any node.
- * Not sent again when a message is lost: the log of the node where it happened has it.
+ * Sends this node's events to the cluster log of every other node, so that a watcher on any node sees all events. Lost
+ * messages are not resent; the event remains in the log of its own node.
  */
 public final class EventExchange {
 
     private static final String NAME = "cluster-log";
 
-    /** Crosses nodes. */
+    /** Serialized between nodes. */
     public sealed interface Message {}
 
-    /** Told on this node. */
+    /** An event of this node, to be sent to the others. */
     record Own(ClusterEvent event) implements Message {}
 
-    /** Told on another one. */
+    /** An event received from another node. */
     record Theirs(ClusterEvent event) implements Message {}
 
     private EventExchange() {}

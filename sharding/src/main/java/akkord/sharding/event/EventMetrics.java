@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Counts what this node tells the cluster log, so that the sum over all nodes has each election and rebalance once. Any thread. */
+/**
+ * Counts only this node's own events, so that the sum over all nodes counts each election and rebalance once.
+ * Thread-safe.
+ */
 final class EventMetrics implements Reporter {
 
-    /** Of more groups, those that have not rebalanced for longest are forgotten. */
+    /** The limit of tracked groups. The least recently rebalanced group is evicted. */
     private static final int GROUPS_MAX = 1000;
 
     private final Map<String, Long> kinds = new HashMap<>();
@@ -59,7 +62,7 @@ final class EventMetrics implements Reporter {
         if (groups.size() > GROUPS_MAX) groups.remove(groups.keySet().iterator().next());
     }
 
-    /** One event may tell of many, with commas between their names. */
+    /** Counts the comma-separated partitions of an event. */
     private static int partitions(Map<String, String> details) {
         return 1
                 + (int) details.getOrDefault("partitions", "")

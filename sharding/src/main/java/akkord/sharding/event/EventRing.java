@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest events by a number that grows by one with each, the oldest overwritten. Readers keep the
- * number they want next, so that any number of them, however slow, costs the ring nothing. Any thread.
+ * A ring buffer of the latest events, numbered consecutively. Each reader tracks its own position, so slow or many
+ * readers cost the ring nothing. Thread-safe.
  */
 final class EventRing {
 

@@ -42,19 +42,19 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the controller which nodes are gone, as far as this one can see: at once, and every new controller again.
- * Says of this node itself that it is there when the cluster thinks otherwise.
+ * Reports to the controller the nodes that this node sees as failed: immediately, and again to each new controller.
+ * Also reports this node as up if the cluster's metadata says otherwise.
  */
 public final class FailureReporter {
 
-    /** What the actor understands. */
+    /** The actor's messages. */
     public sealed interface Command {}
 
-    /** There is a controller that has not heard of anything yet. */
+    /** Notifications from the node. After {@code CONTROLLER_FOUND} all current suspicions are reported again. */
     public enum News implements Command {
         CONTROLLER_FOUND,
         IMAGE_CHANGED,
-        /** This node stops: it does not insist on being there any more. */
+        /** This node is stopping and no longer reports itself as up. */
         STOPPING
     }
 
@@ -77,13 +77,14 @@ public final class FailureReporter {
     }
 
     /**
-     * What the reporter knows and whom it tells.
+     * The reporter's dependencies and callbacks.
      *
-     * @param self this node's process, as it has registered
-     * @param suspected told each node that is suspected, at once
-     * @param gone told each node whose process has ended, at once
-     * @param cutOff told when this node hears most of the others no more, and when it does again
-     * @param lease of this node's partition leaders, which the reporter renews
+     * @param self this node's process, as registered
+     * @param suspected called immediately with each suspected node
+     * @param gone called immediately with each node whose process has ended
+     * @param cutOff called with true when this node loses contact with most other nodes, and with false when it regains
+     *     it
+     * @param lease the lease of this node's partition leaders, which the reporter renews
      */
     public record Surroundings(
             NodeImage self,
@@ -109,10 +110,10 @@ public final class FailureReporter {
     private final MajorityContact contact;
     private final LeaseRules leaseRules;
     private final Map<Address, ActorRef<PeerWatch.Command>> watches = new HashMap<>();
-    /** Registered, and no members when last looked. */
+    /** The nodes that were registered but not cluster members at the last check. */
     private Set<Integer> absent = Set.of();
 
-    /** Read also where requests to the controller are made. */
+    /** Concurrent because it is also read on the threads that build controller requests. */
     private final Map<Integer, Long> silentSinceNanos = new ConcurrentHashMap<>();
 
     private boolean stopping;
@@ -159,8 +160,8 @@ public final class FailureReporter {
     }
 
     /**
-     * That Akka calls a node unreachable says nothing new: its own watch says so sooner, and a node that was frozen
-     * itself believes it of all the others when it wakes.
+     * Ignores Akka's unreachability events: {@link PeerWatch} detects failures sooner, and a node that wakes from a
+     * pause sees all the others as unreachable.
      */
     private Behavior<Command> onMembershipEvent(ClusterDomainEvent event) {
         if (!takesPart()) return Behaviors.same();
@@ -179,7 +180,7 @@ public final class FailureReporter {
         return Behaviors.same();
     }
 
-    /** To a node that leaves, or is made to, Akka says in the end that all others are removed. */
+    /** False once this node is leaving or downed, because Akka then reports all other members as removed. */
     private boolean takesPart() {
         MemberStatus self = cluster.selfMember().status();
         return !stopping && (self.equals(MemberStatus.up()) || self.equals(MemberStatus.weaklyUp()));
@@ -224,7 +225,7 @@ public final class FailureReporter {
     }
 
     private Behavior<Command> onPeerVerdict(PeerVerdict news) {
-        // of a watch that has been stopped
+        // a late verdict from a stopped watch
         if (!watches.containsKey(news.address())) return Behaviors.same();
         noteSilence(news);
         leaseRules.judged(news.nodeId(), news.verdict());
@@ -278,9 +279,9 @@ public final class FailureReporter {
     }
 
     /**
-     * When all nodes have ended at once and some do not come back, nobody sees those go: they are not members of the
-     * cluster that the others form anew, and are recorded as if they were there. One that registers is a member, but
-     * news of that may be on their way; so it takes two looks.
+     * Reports registered nodes that are not cluster members as down. After all nodes have stopped at once, those that
+     * do not return are never seen failing, and stay recorded as up. A node must be absent in two checks, because the
+     * membership event of a newly registered node may still be in transit.
      */
     private Behavior<Command> onLookForAbsent() {
         Set<Integer> now = new HashSet<>();
@@ -304,7 +305,7 @@ public final class FailureReporter {
         tell(report, node.incarnation());
     }
 
-    /** Whether the controller knows as much already. */
+    /** Whether the recorded status already covers the reported one. */
     private static boolean isKnownAlready(NodeStatus known, NodeStatus reported) {
         return known == reported
                 || known == NodeStatus.DOWN
@@ -319,7 +320,10 @@ public final class FailureReporter {
                 (reply, failure) -> new ReportOutcome(report, failure));
     }
 
-    /** Counted when the controller is there to hear it: it may be the one that is gone. */
+    /**
+     * How long the node has been silent. Computed when a controller is available, because the failed node may have been
+     * the controller's.
+     */
     private long silentMillis(Report report) {
         Long since = silentSinceNanos.get(report.nodeId());
         boolean serves = report.status() == NodeStatus.UP || report.status() == NodeStatus.LEAVING;
@@ -352,7 +356,7 @@ public final class FailureReporter {
         return Behaviors.same();
     }
 
-    /** A message of a former process may reach the controller after those of this one, which then is not known any more. */
+    /** A late message of an earlier process can overwrite this process's registration at the controller. */
     private void registerAgain() {
         String clusterId = around.cache().image().clusterId();
         context.pipeToSelf(
@@ -374,13 +378,16 @@ public final class FailureReporter {
         return Behaviors.same();
     }
 
-    /** Whether the cluster thinks that this process is not there. */
+    /** Whether the metadata does not show this process as up. */
     private boolean isMissed() {
         NodeImage shown = around.cache().image().nodes().get(around.nodeId());
         return !stopping && (isTakenForAnother() || shown != null && shown.status() != NodeStatus.UP);
     }
 
-    /** Whether it is some other process that is registered as this node. One that was removed does not come back by itself. */
+    /**
+     * Whether another process is registered under this node's id. False for a removed node, which must not re-register
+     * by itself.
+     */
     private boolean isTakenForAnother() {
         NodeImage shown = around.cache().image().nodes().get(around.nodeId());
         NodeImage self = around.self();
@@ -390,7 +397,7 @@ public final class FailureReporter {
                         && Objects.equals(shown.recordsId(), self.recordsId()));
     }
 
-    /** Whether it has registered with a controller of an older version, which left out what it did not know. */
+    /** Whether this node registered with an older controller, which dropped the fields it did not know. */
     private boolean isRegisteredIncompletely() {
         NodeImage shown = around.cache().image().nodes().get(around.nodeId());
         return takesPart()

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Whether this node hears enough of the others to believe that it still has a say. A node that is gone for certain does
- * not count against it: nobody leads anything there.
+ * Tracks whether this node is cut off from the majority of the voters. A node whose process has certainly ended does
+ * not count as silent, because it cannot lead anything.
  */
 final class MajorityContact {
 
@@ -20,7 +20,7 @@ final class MajorityContact {
         this.own = votes ? 1 : 0;
     }
 
-    /** Another node that may run the controller. Whether this node is cut off, if that has changed; so with all below. */
+    /** Adds another voter. Like the other methods, returns whether this node is cut off, if that has changed. */
     Optional<Boolean> added(int nodeId) {
         others.put(nodeId, Verdict.FINE);
         return changed();

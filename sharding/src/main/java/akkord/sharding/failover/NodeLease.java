@@ -36,7 +36,7 @@ public final class NodeLease implements LeaderLease {
 
     @Override
     public boolean confirms(PartitionView view) {
-        // The lease is read first: it vouches for the image that the node had when it was renewed.
+        // Read the lease before the image: the lease is valid for the image that the node had at its renewal.
         boolean isValid = !isOlderThan(leaseMillis);
         PartitionImage decided = decided(view);
         if (decided == null) return isValid;

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A connection over which nothing is sent: it is held because the kernel closes it when the other process ends.
+ * An idle TCP connection to another node. It is held because the kernel closes it when that node's process ends.
  *
- * @param opened completes when it is connected, fails when it could not be
- * @param closed completes, either way, when it has ended
+ * @param opened completes when connected, fails if connecting fails
+ * @param closed completes when the connection has ended, normally or not
  */
 record PeerConnection(CompletionStage<?> opened, CompletionStage<Done> closed, UniqueKillSwitch end) {
 
@@ -39,7 +39,7 @@ record PeerConnection(CompletionStage<?> opened, CompletionStage<Done> closed, U
                 running.first().first());
     }
 
-    /** Whether the other side said that nobody listens there, rather than nothing. */
+    /** Whether the connection was refused, as opposed to timing out. */
     static boolean isRefusal(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause())
             if (isRefusal(cause, String.valueOf(cause.getMessage()))) return true;

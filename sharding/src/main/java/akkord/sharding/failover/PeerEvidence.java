@@ -4,13 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What this node can tell of another one from a connection it holds to it and from its answers. No clock, no I/O.
- *
- * <pre>
- *  connected --closed--> asked again --refused--> GONE     (its process has ended: the kernel says so)
- *  answers   --none for the grace--> SILENT               (frozen, or cut off)
- *  connected and answering again ---> FINE
- * </pre>
+ * Judges another node by the connection held to it and by its heartbeat responses. No clock, no I/O.
+ * <ul>
+ * <li>GONE: the connection was closed and a reconnect is refused, so the process has ended.
+ * <li>SILENT: no response within the grace period, so the node is frozen or cut off.
+ * <li>FINE: the node responds again.
+ * </ul>
  */
 final class PeerEvidence {
 
@@ -30,9 +29,9 @@ final class PeerEvidence {
     private long tickedMillis;
 
     /**
-     * @param grace how long answers may be missing
-     * @param reconnectInterval a connection that was held for less says nothing when it closes
-     * @param tickInterval how often {@link #ticked} is called; when it is not, this node itself stood still
+     * @param grace how long responses may be missing
+     * @param reconnectInterval the closing of a connection younger than this is no evidence
+     * @param tickInterval how often {@link #ticked} is called; a longer gap means that this node was paused
      */
     PeerEvidence(Duration grace, Duration tickInterval, Duration reconnectInterval, long nowMillis) {
         this.reconnectMillis = reconnectInterval.toMillis();
@@ -42,7 +41,7 @@ final class PeerEvidence {
         this.tickedMillis = nowMillis;
     }
 
-    /** The verdict, if this changed it; so with all below. */
+    /** Like the other event methods, returns the verdict if it has changed. */
     Optional<Verdict> connected(long nowMillis) {
         connectedBefore = true;
         connectedMillis = nowMillis;
@@ -50,14 +49,14 @@ final class PeerEvidence {
     }
 
     /**
-     * Whether to connect again at once, because to be refused then is the evidence; not to one that takes connections
-     * only to close them, since that would go on without a pause.
+     * Whether to reconnect immediately, to see if the connection is refused. False after a short-lived connection, so
+     * that a peer that accepts and closes at once causes no busy loop.
      */
     boolean mayHaveGone(long closedMillis) {
         return closedMillis - connectedMillis >= reconnectMillis;
     }
 
-    /** Only what was there before can be gone: a node that starts refuses until it listens. */
+    /** A refusal counts only after an earlier connection, because a starting node refuses until it listens. */
     Optional<Verdict> refused() {
         return connectedBefore && verdict != Verdict.GONE ? changed(Verdict.GONE) : Optional.empty();
     }
@@ -68,7 +67,7 @@ final class PeerEvidence {
     }
 
     Optional<Verdict> ticked(long nowMillis) {
-        // after a pause of this node nobody can have answered: that says nothing of the others
+        // after a pause of this node, missing responses say nothing about the peer
         if (nowMillis - tickedMillis > pauseMillis) answeredMillis = nowMillis;
         tickedMillis = nowMillis;
         boolean silent = nowMillis - answeredMillis > graceMillis;

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches one other node: holds a connection to its cluster port and asks its {@link Pulse}. The rules are
- * {@link PeerEvidence}'s.
+ * Watches one other node: holds a connection to its cluster port and sends heartbeats to its {@link Pulse}. The rules
+ * are in {@link PeerEvidence}.
  */
 final class PeerWatch {
 
@@ -70,9 +70,9 @@ final class PeerWatch {
     }
 
     /**
-     * @param address of a member of the cluster
-     * @param listener told whenever the verdict changes; must not block
-     * @param heartbeats told each response to a heartbeat; must not block
+     * @param address the address of a cluster member
+     * @param listener called whenever the verdict changes; must not block
+     * @param heartbeats called with each heartbeat response; must not block
      */
     static Behavior<Command> create(
             Address address, FailoverSettings settings, Consumer<Verdict> listener, Consumer<Pulse.Beat> heartbeats) {

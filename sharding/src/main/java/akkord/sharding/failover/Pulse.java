@@ -7,15 +7,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the other nodes that ask whether this one works. It runs where the partitions run, so that a node whose
- * partitions stand still does not answer.
+ * Answers the heartbeats of other nodes. It runs on the partitions' dispatcher, so that a node with stalled partitions
+ * does not answer.
  */
 public final class Pulse {
 
     /** Under {@code /system}, on every node. */
     public static final String NAME = "pulse";
 
-    /** Crosses nodes. */
+    /** Serialized between nodes. */
     public sealed interface Message {}
 
     /** @param sentMillis by the sender's clock */

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What this node holds of the others: whether Akka has let them go, and its own evidence; the worse counts. Nothing is reported
- * in a node's favour: a node that is there says so itself, and others may have lost only their link to it.
+ * This node's view of the others: Akka's membership status combined with its own verdict, of which the worse counts. A
+ * node is never reported as up: it reports that itself, and other nodes may have lost their link to it.
  */
 final class Suspicions {
 
-    /** For the controller. */
+    /** A node's status, to be reported to the controller. */
     record Report(int nodeId, NodeStatus status) {}
 
     private record View(NodeStatus akka, Verdict own) {
@@ -36,18 +36,18 @@ final class Suspicions {
         return changed(nodeId, new View(view(nodeId).akka(), verdict));
     }
 
-    /** A process of that number has come into the cluster; what was held of the one before is void. */
+    /** A new process with this node id has joined; drops the suspicions of the previous one. */
     void begunAnew(int nodeId) {
         views.remove(nodeId);
     }
 
-    /** Whether it is expected to be gone soon. */
+    /** Whether Akka reports the node as leaving or down. */
     boolean isLeaving(int nodeId) {
         NodeStatus akka = view(nodeId).akka();
         return akka == NodeStatus.LEAVING || akka == NodeStatus.DOWN;
     }
 
-    /** All that stands, for a controller that has not heard it. */
+    /** All current suspicions, for a new controller. */
     List<Report> standing() {
         List<Report> reports = new ArrayList<>();
         views.forEach((node, view) -> {
@@ -63,7 +63,7 @@ final class Suspicions {
     private Optional<Report> changed(int nodeId, View now) {
         View before = view(nodeId);
         views.put(nodeId, now);
-        // also from silent to gone: it may have told the controller in between that it is there
+        // also report the change from silent to gone: the node may have reported itself as up in between
         boolean otherEvidence = now.own() != before.own() && now.own() != Verdict.FINE;
         boolean news = (now.status() != before.status() || otherEvidence) && now.status() != NodeStatus.UP;
         return news ? Optional.of(new Report(nodeId, now.status())) : Optional.empty();

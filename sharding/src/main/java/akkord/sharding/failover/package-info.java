@@ -1,8 +1,7 @@
 /**
- * Evidence that a node is gone, faster than the membership layer may be: a connection to every other node that is
- * closed and refused, calls that stay unanswered, and what Akka says. The controller is told at once and moves
- * leadership; that is safe however wrong the suspicion is, since epochs fence. Knows Akka's cluster and its TCP;
- * what a suspicion leads to is not known here.
+ * Detects failed nodes faster than cluster membership does, from closed and refused connections, unanswered heartbeats,
+ * and Akka's events. Suspicions go to the controller immediately, which moves leadership. A wrong suspicion is safe,
+ * because epochs fence the old leader. Depends on Akka Cluster and Akka's TCP, not on the controller's logic.
  */
 @NullMarked
 package akkord.sharding.failover;

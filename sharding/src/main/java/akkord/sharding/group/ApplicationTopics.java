@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** Has the controller make topics of applications of Kafka Streams, as their clients would. */
+/** Creates the internal topics of Kafka Streams applications through the controller, as their clients would. */
 public final class ApplicationTopics implements TopicMaker {
 
     private static final int DEFAULT = -1;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Questions to sharded entities, each of which is answered: by the entity, or with a refusal when it has taken too long,
- * a node was lost that may have been asked, or this node stops. Any thread.
+ * Sends requests to sharded entities. Each request completes with the entity's reply, or fails on a timeout, on the
+ * loss of any node, or when this node stops. Thread-safe.
  */
 public final class EntityAsks {
 
@@ -36,9 +36,9 @@ public final class EntityAsks {
     private final Set<CompletableFuture<?>> asked = ConcurrentHashMap.newKeySet();
 
     /**
-     * How it is said that nobody has answered.
+     * Builds the errors for requests that got no reply.
      *
-     * @param whom such as "the group's coordinator"
+     * @param target such as "the group's coordinator"
      */
     public record Words(ErrorCode code, String whom) {
 
@@ -64,14 +64,14 @@ public final class EntityAsks {
         }
     }
 
-    /** @param regions without which nobody can be asked */
+    /** @param regions starts the shard regions, which every request needs */
     public EntityAsks(ActorSystem<?> system, FirstUse regions, Words words) {
         this.system = system;
         this.regions = regions;
         this.words = words;
     }
 
-    /** @param to looked for when it can be found */
+    /** @param to resolves the entity; called only after the regions have started */
     public <C, R> CompletionStage<R> ask(
             Supplier<RecipientRef<C>> to, Duration atMost, Function<ActorRef<R>, ? extends C> command) {
         if (stopping) return CompletableFuture.failedFuture(words.stops());
@@ -125,7 +125,7 @@ public final class EntityAsks {
                 });
     }
 
-    /** What is not answered is lost where nobody can be asked. */
+    /** Sends a command without a reply. It is dropped if the regions have not started or the node is stopping. */
     public <C> void tell(Supplier<RecipientRef<C>> to, C command) {
         if (!stopping && regions.isStarted()) to.get().tell(command);
     }
@@ -135,13 +135,13 @@ public final class EntityAsks {
                 || (failure instanceof CompletionException && failure.getCause() instanceof TimeoutException);
     }
 
-    /** The doors of this node close: whoever waits at them is to ask elsewhere, and keeps nobody from stopping. */
+    /** Fails all pending and future requests, so that clients retry on another node and do not delay the shutdown. */
     public void stop() {
         stopping = true;
         for (CompletableFuture<?> answer : asked) answer.completeExceptionally(words.stops());
     }
 
-    /** A node is gone, and who knows what was asked of it: whoever waits had better ask again. */
+    /** Fails all pending requests, because any of them may have gone to the lost node. Clients retry. */
     public void nodeLost() {
         for (CompletableFuture<?> answer : asked) answer.completeExceptionally(words.nodeLost());
     }

@@ -5,15 +5,15 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is started once, by whoever needs it first. The shard regions of groups cost a start some tenths of a
- * second of processor time, and an empty node has nothing for them to do. Any thread.
+ * Runs a start action once, on first use. Starting the shard regions of groups costs some tenths of a second of CPU
+ * time, and an empty node does not need them. Thread-safe.
  */
 public final class FirstUse {
 
     private final Runnable start;
     private volatile @Nullable CompletableFuture<Void> begun;
 
-    /** @param start may block; when it fails, the next one who needs it tries again */
+    /** @param start may block; if it fails, the next {@link #begin} retries it */
     public FirstUse(Runnable start) {
         this.start = start;
     }
@@ -23,7 +23,7 @@ public final class FirstUse {
         return now != null && now.isDone() && !now.isCompletedExceptionally();
     }
 
-    /** Completes when it has been started. */
+    /** Runs the start action if necessary, and completes when it has finished. */
     public synchronized CompletionStage<Void> begin() {
         CompletableFuture<Void> now = begun;
         if (now == null || now.isCompletedExceptionally()) {

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Asks coordinators through their shards, wherever those are. Any thread. */
+/** Sends requests to group coordinators through their shards, on any node. Thread-safe. */
 public final class GroupLink implements GroupAccess {
 
     private static final EntityAsks.Words WORDS =
@@ -31,8 +31,8 @@ public final class GroupLink implements GroupAccess {
     private final GroupAccess onThisNode = new OnThisNode();
 
     /**
-     * @param answerWithin how long an answer may take that need not wait for anybody
-     * @param regions without which nobody can be asked
+     * @param answerWithin the timeout of requests that do not wait for other members
+     * @param regions starts the shard regions, which every request needs
      */
     public GroupLink(ActorSystem<?> system, Duration answerWithin, FirstUse regions) {
         this.system = system;
@@ -86,18 +86,18 @@ public final class GroupLink implements GroupAccess {
                                 .toList());
     }
 
-    /** Tells the directory that lists {@code group}. */
+    /** Sends a command to the directory that lists {@code group}. */
     public void tellDirectory(String group, DirectoryCommand command) {
         directory(GroupSharding.directoryOf(group)).tell(command);
     }
 
-    /** Lets every directory wake the groups whose offsets come of age. */
+    /** Makes every directory wake the groups whose offsets are due to expire. */
     public void sweep(long nowMillis) {
         for (int number = 0; number < GroupSharding.DIRECTORY_COUNT; number++)
             directory(Integer.toString(number)).tell(new DirectoryCommand.SweepDue(nowMillis));
     }
 
-    /** Asks a group to look after its offsets. */
+    /** Makes a group check its offsets for expiry. */
     public void sweep(String group, long nowMillis) {
         coordinator(group).tell(new GroupCommand.Sweep(nowMillis));
     }
@@ -110,12 +110,12 @@ public final class GroupLink implements GroupAccess {
         return ClusterSharding.get(system).entityRefFor(GroupSharding.DIRECTORIES, id);
     }
 
-    /** The doors of this node close: whoever waits at them is to ask elsewhere, and keeps nobody from stopping. */
+    /** See {@link EntityAsks#stop}. */
     public void stop() {
         asks.stop();
     }
 
-    /** A node is gone, and who knows what was asked of it: whoever waits had better ask again. */
+    /** See {@link EntityAsks#nodeLost}. */
     public void nodeLost() {
         asks.nodeLost();
     }

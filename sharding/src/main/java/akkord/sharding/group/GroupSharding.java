@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The entity types {@code group} and {@code group-directory}, on the nodes with the role that has the journal. A fixed
- * number of shards, since their coordinator keeps all of their homes in one value (decision 3).
+ * The entity types {@code group} and {@code group-directory}, hosted on the nodes with the role {@code controller}. The
+ * number of shards is fixed, because the shard coordinator stores all allocations in one value (decision 3).
  */
 public final class GroupSharding {
 
@@ -24,17 +24,17 @@ public final class GroupSharding {
     static final EntityTypeKey<DirectoryCommand> DIRECTORIES =
             EntityTypeKey.create(DirectoryCommand.class, "group-directory");
 
-    /** Kept for good: it decides which shard a group belongs to. */
+    /** Must never change: it determines a group's shard. */
     private static final int SHARDS = 48;
 
     private static final HashCodeMessageExtractor<GroupCommand> EXTRACTOR = new HashCodeMessageExtractor<>(SHARDS);
 
-    /** Kept for good: it decides which directory lists a group. */
+    /** Must never change: it determines a group's directory. */
     static final int DIRECTORY_COUNT = 8;
 
     static final String ROLE = "controller";
 
-    /** Of actors that write often and never block. */
+    /** The dispatcher of actors that persist often and never block. */
     public static final DispatcherSelector JOURNAL_DISPATCHER =
             DispatcherSelector.fromConfig("akkord.journal-dispatcher");
 
@@ -42,13 +42,16 @@ public final class GroupSharding {
 
     private GroupSharding() {}
 
-    /** Makes the coordinator of a group; the second is to be asked to stop it. */
+    /** Creates the coordinator of a group, which calls {@code passivate} to have itself stopped. */
     @FunctionalInterface
     public interface Coordinator {
         Behavior<GroupCommand> create(String group, Consumer<ActorRef<GroupCommand>> passivate);
     }
 
-    /** Lets coordinators and directories run on this node, if it has the role, and be asked from it. */
+    /**
+     * Starts the shard regions. They host coordinators and directories if this node has the role, and only route
+     * otherwise.
+     */
     public static void start(
             ActorSystem<?> system, Coordinator coordinator, Function<String, Behavior<DirectoryCommand>> directory) {
         ClusterSharding sharding = ClusterSharding.get(system);
@@ -69,12 +72,12 @@ public final class GroupSharding {
         return self -> context.getShard().tell(new ClusterSharding.Passivate<>(self));
     }
 
-    /** An entity's id must not be empty, which a group's name may be. */
+    /** Adds a prefix, because a group's name may be empty but an entity id may not. */
     static String entityOf(String group) {
         return PREFIX + group;
     }
 
-    /** In which shard a group's coordinator is. */
+    /** The shard of a group's coordinator. */
     static String shardOf(String group) {
         return EXTRACTOR.shardId(entityOf(group));
     }

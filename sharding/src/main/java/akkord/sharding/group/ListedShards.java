@@ -19,14 +19,17 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Of which shards one node lists the groups, or transactional ids, so that the lists of all nodes together have each once: of its own,
- * and one of the nodes also of those that have no home, since nobody has asked for anything in them yet.
+ * The shards whose groups or transactional ids this node lists, so that the lists of all nodes together contain each
+ * once. Every node lists its own shards. One node also lists the shards that are unallocated because they have had no
+ * request yet.
  *
- * @param elsewhere whose home is another node
+ * @param elsewhere the shards allocated to other nodes
  */
 public record ListedShards(Set<String> here, Set<String> elsewhere, boolean listsHomeless) {
 
-    /** Those of this node, of one entity type. Fails as {@link EntityAsks}, or while the homes are not known. */
+    /**
+     * Finds this node's shards of one entity type. Fails like {@link EntityAsks}, or while the allocations are unknown.
+     */
     public static CompletionStage<ListedShards> ask(
             ActorSystem<?> system, EntityAsks asks, EntityTypeKey<?> type, Duration answerWithin) {
         return asks.<ClusterShardingQuery, ClusterShardingStats>ask(
@@ -46,7 +49,7 @@ public record ListedShards(Set<String> here, Set<String> elsewhere, boolean list
                 });
     }
 
-    /** @param homes which shards each node has, by those that may have some; the same wherever this is asked */
+    /** @param homes the shards of each node that can host any; the same on every node */
     static ListedShards of(Address self, Map<Address, Set<String>> homes) {
         Set<String> elsewhere = new HashSet<>();
         homes.forEach((node, shards) -> {

@@ -1,6 +1,6 @@
 /**
- * Where the coordinators of groups live: their entity type, spread over the nodes that have the journal, and the way to
- * ask one of them from any node. Knows Akka Cluster Sharding; what a coordinator decides is not known here.
+ * Hosts group coordinators as sharded entities on the nodes that have the journal, and sends them requests from any
+ * node. Depends on Akka Cluster Sharding, not on the coordinators' logic.
  */
 @NullMarked
 package akkord.sharding.group;

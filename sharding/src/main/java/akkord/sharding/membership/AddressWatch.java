@@ -32,10 +32,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AddressWatch {
 
-    /** What the actor understands. */
+    /** The actor's messages. */
     public sealed interface Command {}
 
-    /** Adds an owner of connections outside Akka. It is told each address that a node has left, and must not block. */
+    /**
+     * Registers an owner of connections outside Akka. It is called with each address that a node has left, and must not
+     * block.
+     */
     public record Subscribe(Consumer<InetAddress> disconnect) implements Command {}
 
     /** @param addresses null if the host could not be resolved, as between two pods */
@@ -62,7 +65,7 @@ public final class AddressWatch {
         owners.add(address -> AkkaConnections.abort(context.getSystem(), address));
     }
 
-    /** @param seeds the nodes that this one asks until it has joined */
+    /** @param seeds the nodes that this one contacts until it has joined */
     public static Behavior<Command> create(Collection<HostPort> seeds, MetadataCache metadata, Duration interval) {
         return Behaviors.supervise(Behaviors.<Command>setup(context -> Behaviors.withTimers(timers -> {
                     AddressWatch watch = new AddressWatch(context, seeds, metadata);

@@ -11,23 +11,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may join: the rules of the node that is asked. Each promise to let another node form the cluster holds for
- * a while, so that of all who ask at once only one finds a majority.
+ * The rules by which a node answers join requests. A promise to let another node form the cluster is exclusive for a
+ * while, so that only one of several concurrent candidates gets a majority.
  */
 final class Admission {
 
     /**
-     * What the node that is asked knows.
+     * The state of the answering node.
      *
-     * @param clusterId null before it is in one
-     * @param members addresses (host:port) by node id of those it can reach, itself included; none while it is in
-     *     no cluster that takes others in
-     * @param bound it joins a cluster or leaves one: whatever it promised, it could not keep to it
-     * @param registered node ids the controller knows; none while that is not known
-     * @param onlyThere partitions whose records nobody but the node that asks had
-     * @param voters of the journal; none when that is not known here
-     * @param journalLeader address (host:port) of the node that leads the journal; empty when that is this one, or not known
-     * @param featureLevel of the cluster; the first while that is not known
+     * @param clusterId null before it is in a cluster
+     * @param members the addresses (host:port) of the reachable members by node id, including this node; empty while it
+     *     is in no cluster that admits nodes
+     * @param bound whether it is joining or leaving a cluster, and so cannot keep a promise
+     * @param registered the node ids registered with the controller; empty if unknown
+     * @param onlyThere the partitions whose records only the requesting node had
+     * @param voters the journal's voters; empty if unknown
+     * @param journalLeader the address (host:port) of the journal's leader; empty if that is this node or unknown
+     * @param featureLevel the cluster's feature level; the first level if unknown
      */
     record View(
             @Nullable String clusterId,
@@ -51,8 +51,8 @@ final class Admission {
 
     /**
      * @param system see {@link Answer#system}
-     * @param votesAnew this node has no journal yet
-     * @param formsAlone it needs nobody's leave to form the cluster, and might while another one relied on its promise
+     * @param votesAnew whether this node has no journal yet
+     * @param formsAlone whether this node may form the cluster without a majority, and so must make no promises
      */
     Admission(
             int nodeId,
@@ -71,7 +71,10 @@ final class Admission {
         this.formsAlone = formsAlone;
     }
 
-    /** @param clockMillis what others' clocks are compared with @param nowMillis of a clock that only grows */
+    /**
+     * @param clockMillis the wall clock, for the skew check
+     * @param nowMillis a monotonic clock
+     */
     Answer answer(Hello hello, View view, long clockMillis, long nowMillis) {
         String refusal = refusal(hello, view, clockMillis);
         if (refusal != null) return answer(hello, Kind.REFUSED, view, refusal);
@@ -86,7 +89,7 @@ final class Admission {
         return answer(hello, promised ? Kind.FORM_IT : Kind.NOT_IN_A_CLUSTER, view, "");
     }
 
-    /** Whoever has forgotten how it voted could help a second leader to a majority, or one that lacks what was committed. */
+    /** A voter that has lost its journal could help elect a second leader, or a leader that lacks committed entries. */
     private static boolean mayVoteTwice(Hello hello, View view) {
         if (!hello.votesAnew() || view.clusterId() == null) return false;
         Set<Integer> voters = view.voters();
@@ -137,7 +140,9 @@ final class Admission {
         return isNew && !view.onlyThere().isEmpty() ? newFolder(hello.nodeId(), view.onlyThere()) : null;
     }
 
-    /** Were it let in, nobody could tell any more that the records are on another disk. */
+    /**
+     * The refusal of a node with an empty data folder. Admitting it would hide that the records are on another disk.
+     */
     private static String newFolder(int nodeId, List<String> onlyThere) {
         String who = "node " + nodeId;
         int count = onlyThere.size();

@@ -42,15 +42,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this node a member: asks the nodes it knows of, over and over, and joins their cluster or forms one as
- * {@link JoinPlan} says. It goes on asking until it has been taken in, and later whenever the journal has no leader: where the
- * cluster has ended, or another one works, the node begins anew (see {@link JoinedCluster}). Also puts this node's own doorkeeper
- * in place, who answers those that ask.
+ * Makes this node a cluster member: polls the known nodes, then joins their cluster or forms one as {@link JoinPlan}
+ * decides. It keeps polling until it is admitted, and later whenever the journal has no leader. If the cluster has
+ * ended or another one exists, the node restarts (see {@link JoinedCluster}). Also starts this node's {@link
+ * Doorkeeper}, which answers join requests.
  */
 public final class ClusterJoin {
 
     /**
-     * What a node knows of itself and others before it joins.
+     * The node's state before it joins.
      *
      * @param others addresses of nodes that may be in the cluster
      * @param votesAnew see {@link Hello#votesAnew}
@@ -58,13 +58,14 @@ public final class ClusterJoin {
     public record Start(int nodeId, Collection<HostPort> others, Formation formation, boolean votesAnew) {}
 
     /**
-     * What this node compares those with who ask it.
+     * The local state against which join requests are checked.
      *
-     * @param clusterId of the data folder; null before it has been in a cluster
-     * @param image empty before the controller was heard
-     * @param voters of the journal; none while it does not run here
-     * @param takesIn whether others may join: not before a new cluster's journal is there, lest they be left without one
-     * @param journalIsLed whether this node can tell that the journal has a leader; true where it has no part of it
+     * @param clusterId the data folder's cluster id; null before it has been in a cluster
+     * @param image the metadata; empty until the controller has sent it
+     * @param voters the journal's voters; empty while the journal does not run here
+     * @param takesIn whether others may join; false until a new cluster's journal exists, so that they are not left
+     *     without one
+     * @param journalIsLed whether this node sees a leader of the journal; always true if it has no journal
      */
     public record Inside(
             Supplier<@Nullable String> clusterId,
@@ -86,14 +87,14 @@ public final class ClusterJoin {
         GIVE_UP
     }
 
-    /** An answer counts for so many intervals: the nodes are asked in each. */
+    /** An answer stays valid for this many polling intervals. */
     private static final int FRESH_INTERVALS = 6;
 
     private static final Duration TELL_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration TELL_INTERVAL_MAX = Duration.ofMinutes(5);
 
-    /** How often a member looks whether the journal has a leader. */
+    /** How often a member checks that the journal has a leader. */
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
@@ -149,22 +150,22 @@ public final class ClusterJoin {
                 start.formation(),
                 freshness,
                 bounds.lookAround(),
-                // the rest is for forming it
+                // the other half of the promise is the time for forming the cluster
                 bounds.formPromise().dividedBy(2),
                 nowMillis());
     }
 
-    /** Only grows, and is never 0: that would mean that it is not known. */
+    /** A monotonic clock that is never 0, because 0 means unknown. */
     private long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) + 1;
     }
 
     /**
-     * Completes when this node is up, with whether it has formed the cluster; fails with a sentence when the cluster does not want it
-     * or none is found, and with {@link ClusterLostException} when the cluster has ended meanwhile. If that is seen later, the
-     * node removes itself from its cluster.
+     * Completes when this node is up, with whether it formed the cluster. Fails with {@link ClusterJoinException} if
+     * the cluster refuses the node or none is found, and with {@link ClusterLostException} if the cluster ends during
+     * the join. If that is detected later, the node downs itself.
      *
-     * @param inside what those who ask are compared with
+     * @param local the state against which join requests of other nodes are checked
      */
     public static CompletionStage<Boolean> join(
             ActorSystem<?> system, Start start, Joining bounds, Clock clock, Inside inside) {
@@ -206,7 +207,7 @@ public final class ClusterJoin {
                 .build();
     }
 
-    /** Akka asks the members to take this node in until one does. */
+    /** Waits while Akka sends join requests to the members until one accepts. */
     private Behavior<Command> joining() {
         return Behaviors.receive(Command.class)
                 .onMessage(Up.class, isUp -> onUp())
@@ -237,7 +238,7 @@ public final class ClusterJoin {
         return asking();
     }
 
-    /** Of a member nobody must believe any more that it has forgotten how it voted: its vote would be taken back when it stops. */
+    /** A member must not claim a lost journal any more, or its vote would be removed when it stops. */
     private void askAsMember() {
         ask(others(), false, false);
     }
@@ -265,7 +266,7 @@ public final class ClusterJoin {
         Step step = plan.next(nowMillis());
         if (step instanceof Step.GiveUp giveUp) return failed(ClusterJoinException.refused(giveUp.why()));
         if (step instanceof Step.Ask) return asking();
-        // before anybody can take this node for a member: it promises nothing any more
+        // stop making promises before any node can count this one as a member
         bound.set(true);
         joined = new JoinedCluster(patience, nowMillis());
         if (step instanceof Step.Join join) {
@@ -295,7 +296,10 @@ public final class ClusterJoin {
         return Behaviors.same();
     }
 
-    /** Without a leader of the journal this cluster does not work. Another one may, if this one was cut off when it began. */
+    /**
+     * Without a journal leader this cluster does not work. Checks whether another one was formed while this one was cut
+     * off.
+     */
     private Behavior<Command> onLook() {
         timers.startSingleTimer(Tick.ASK, LOOK_INTERVAL);
         if (inside.journalIsLed().getAsBoolean()) {
@@ -321,7 +325,7 @@ public final class ClusterJoin {
                         member.uniqueAddress().longUid());
     }
 
-    /** Whom this node knew of when it started, and has heard of since. */
+    /** The nodes known at the start and those discovered since. */
     private Set<HostPort> others() {
         Set<HostPort> others = new HashSet<>(plan.asked());
         for (NodeImage node : inside.image().get().nodes().values())
@@ -332,7 +336,7 @@ public final class ClusterJoin {
         return others;
     }
 
-    /** Less and less often: a node that was cut off may look for the others for days. */
+    /** Logs the join status at growing intervals, because a node that is cut off may search for days. */
     private Behavior<Command> tell(String how) {
         LOG.info("looking for the cluster: {}", how);
         timers.startSingleTimer(Tick.TELL, tellInterval);

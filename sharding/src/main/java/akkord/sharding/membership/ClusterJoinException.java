@@ -12,7 +12,7 @@ public final class ClusterJoinException extends RuntimeException {
         this.refused = refused;
     }
 
-    /** The cluster does not want this node, however often it asks. */
+    /** The cluster refuses this node; retrying does not help. */
     static ClusterJoinException refused(String why) {
         return new ClusterJoinException(why, true);
     }

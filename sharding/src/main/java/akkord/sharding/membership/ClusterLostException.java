@@ -1,6 +1,6 @@
 package akkord.sharding.membership;
 
-/** The cluster that this node was joining has ended, or is not the one that works: the node has to begin anew. */
+/** The cluster that this node was joining has ended or is not the working one, so the node must restart. */
 public final class ClusterLostException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

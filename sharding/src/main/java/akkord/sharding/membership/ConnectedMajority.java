@@ -17,12 +17,12 @@ import scala.Some;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Whom Akka's split-brain resolver removes. Where the cluster falls apart into sides, the side with the majority of the
- * nodes with a role is kept, as by Akka's own keep-majority. Where only single links are cut, that would remove the nodes
- * at both of their ends, three nodes of which then are no majority any more: here {@link Links} says who goes, after a
- * while in which the link may heal.
+ * The downing strategy for Akka's split-brain resolver. In a clean network partition it keeps the side with the
+ * majority of the nodes that have the role, like Akka's keep-majority. If only single links are cut, keep-majority
+ * would down both ends of each, which leaves three nodes without a majority. Here {@link Links} chooses the nodes to
+ * down, after a delay in which the link may heal.
  *
- * <p>It builds on classes that are Akka's own affair; see decision 9.
+ * <p>It uses Akka's internal classes; see decision 9.
  */
 final class ConnectedMajority extends DowningStrategy {
 
@@ -32,12 +32,17 @@ final class ConnectedMajority extends DowningStrategy {
     private final Duration stableAfter;
     private final LongSupplier nanoTime;
 
-    /** To whom a way led when that was last looked at, and since when it has been these; none while no link is cut. */
+    /**
+     * The nodes reachable directly or indirectly at the last check, and since when; empty while no single link is cut.
+     */
     private Set<UniqueAddress> side = Set.of();
 
     private long sideSinceNanos;
 
-    /** @param patience with links that are cut, while a way leads to everyone @param stableAfter with all else */
+    /**
+     * @param patience the delay if links are cut but all nodes are still indirectly reachable
+     * @param stableAfter the delay in all other cases
+     */
     ConnectedMajority(
             String selfDataCenter,
             String role,
@@ -65,8 +70,9 @@ final class ConnectedMajority extends DowningStrategy {
     }
 
     /**
-     * The resolver counts from when the last node could not be reached any more. Who was unreachable for one node and is now so for
-     * all has just gone, or has not been heard yet after a fault that is over.
+     * Restarts the delay whenever the set of indirectly reachable nodes changes, which Akka's own timer does not
+     * notice. A node that was unreachable for one node and now is for all has just failed, or has not yet been heard
+     * after a fault.
      */
     private boolean mayHeal(long nowNanos) {
         Links<UniqueAddress> links = links();
@@ -104,7 +110,7 @@ final class ConnectedMajority extends DowningStrategy {
                 : super.nodesToDown(decision);
     }
 
-    /** Of those that are members still, and may become it; in the order of their addresses, which is the same for all. */
+    /** The links among current and joining members, in address order, which is the same on all nodes. */
     private Links<UniqueAddress> links() {
         List<UniqueAddress> nodes = addresses(CollectionConverters.asJava(members(true, false)));
         List<UniqueAddress> voters = addresses(CollectionConverters.asJava(membersWithRole()));

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Answers the nodes that ask to join; the rules are {@link Admission}'s. One on every node, under a fixed name. */
+/** Answers join requests by the rules of {@link Admission}. Runs on every node under a fixed name. */
 final class Doorkeeper {
 
     static final String NAME = "doorkeeper";
@@ -33,8 +33,9 @@ final class Doorkeeper {
     private Doorkeeper() {}
 
     /**
-     * @param joins whether this node has asked a cluster to take it in, or formed one
-     * @param callers told the address of each node that asks before that and is not refused: it would refuse this one
+     * @param joins whether this node has started to join or form a cluster
+     * @param callers until then, receives the address of each requesting node that is not refused (a refused one would
+     *     refuse this node too)
      */
     static Behavior<Hello> create(
             Admission admission, Inside inside, BooleanSupplier joins, Consumer<String> callers, Clock clock) {
@@ -66,14 +67,14 @@ final class Doorkeeper {
                 image.featureLevel());
     }
 
-    /** The controller runs beside it. */
+    /** The address of the controller's node, which leads the journal; empty if that is this node or unknown. */
     private static String journalLeader(MetadataImage image, Cluster cluster) {
         NodeImage leader = image.nodes().get(image.controllerNode());
         String address = leader == null ? "" : new HostPort(leader.host(), leader.clusterPort()).toString();
         return address.equals(hostPort(cluster.selfMember().address())) ? "" : address;
     }
 
-    /** To the doorkeeper of another node, which may or may not be there. */
+    /** Sends a join request to another node, which may not be running. */
     static void ask(ActorSystem<?> system, HostPort address, Hello hello) {
         Address self = Cluster.get(system).selfMember().address();
         WellKnown.tell(system, self.protocol() + "://" + self.system() + "@" + address, NAME, hello);

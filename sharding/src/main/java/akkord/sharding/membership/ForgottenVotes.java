@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Nodes that want to join and have forgotten how they voted in the journal: the doorkeeper notes them, and the node that leads
- * the journal takes their votes back.
+ * Voters that want to rejoin but have lost their journal. The {@link Doorkeeper} records them, and the journal's leader
+ * removes them from the voters.
  */
 public final class ForgottenVotes {
 
@@ -19,7 +19,7 @@ public final class ForgottenVotes {
         nodes.remove(nodeId);
     }
 
-    /** Who leads the journal later must not go by what was true now. */
+    /** Called while this node does not lead the journal, so that it does not act on stale entries later. */
     void clear() {
         nodes.clear();
     }

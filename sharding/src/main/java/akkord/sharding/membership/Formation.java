@@ -2,24 +2,24 @@ package akkord.sharding.membership;
 
 import java.util.Set;
 
-/** Whether a node that finds no cluster may form one. A second cluster could never be united with the first. */
+/** The condition under which a node that finds no cluster may form one. Two clusters could never be merged. */
 public sealed interface Formation {
 
-    /** At once: there are no others. */
+    /** Immediately, because there are no other nodes. */
     record AtOnce() implements Formation {}
 
-    /** When none of the nodes it remembers is in a cluster: it alone votes in the journal. */
+    /** If none of the remembered nodes is in a cluster. For the journal's only voter. */
     record UnlessFound() implements Formation {}
 
     /**
-     * When more than half of the nodes it was told, itself among them, are there and in no cluster: it is the one
-     * that was named first, so no other of them does the same.
+     * If more than half of the configured nodes, including this one, respond and are in no cluster. Only for the first
+     * node of the list, so that no other does the same.
      */
     record NamedFirst() implements Formation {}
 
-    /** When a majority of these nodes lets it. All are the journal's voters, so no other majority forms another. */
+    /** If a majority of the journal's voters agrees, so that no other majority can form a second cluster. */
     record ByMajority(Set<Integer> voters) implements Formation {}
 
-    /** It has to find one. */
+    /** Never: the node must find a cluster. */
     record Never() implements Formation {}
 }

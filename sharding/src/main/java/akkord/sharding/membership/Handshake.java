@@ -5,24 +5,26 @@ import akkord.protocol.metadata.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node that starts asks the nodes it was told of, before it joins anything. Read by every version of
- * Akkord: fields may be added, none removed, and unknown ones are passed over.
+ * The messages that a starting node exchanges with the known nodes before it joins. Every version of Akkord reads them:
+ * fields may be added but not removed, and unknown fields are ignored.
  */
 public sealed interface Handshake {
 
     /**
-     * The version of what nodes say to each other. Nodes of different versions refuse each other; it grows when
-     * older nodes could not understand newer ones.
+     * The version of the protocol between nodes. Nodes of different versions refuse each other; increase it when older
+     * nodes cannot understand newer ones.
      */
     int PROTOCOL_VERSION = 1;
 
     /**
+     * A join request.
+     *
      * @param address host:port of the caller's cluster port
-     * @param clusterId of the caller's data folder; null when it was never in a cluster
-     * @param wantsToForm the caller asks to be the one who forms the cluster anew
-     * @param votesAnew the caller has no journal, or none yet: if it ever voted, it does not know how
-     * @param askedMillis by a clock of the caller's own that only grows; comes back with the answer
-     * @param featureLevelMax the highest that the caller knows; versions that do not tell know the first
+     * @param clusterId the cluster id in the caller's data folder; null if it was never in a cluster
+     * @param wantsToForm the caller asks for permission to re-form the cluster
+     * @param votesAnew the caller has no journal, so it has no record of earlier votes
+     * @param askedMillis the caller's monotonic time, echoed in the answer
+     * @param featureLevelMax the highest level that the caller supports; the first level if an older version omits it
      */
     record Hello(
             int protocolVersion,
@@ -41,7 +43,7 @@ public sealed interface Handshake {
             featureLevelMax = Math.max(FeatureLevel.FIRST, featureLevelMax);
         }
 
-        /** Of this build. */
+        /** A request with this build's feature level. */
         public Hello(
                 int protocolVersion,
                 int nodeId,
@@ -67,11 +69,13 @@ public sealed interface Handshake {
     }
 
     /**
-     * @param nodeId of whom it comes from
-     * @param address its host:port
-     * @param askedMillis that of the question; 0 from versions that do not send it back
-     * @param system another number after each start of who answers; 0 from versions that do not tell
-     * @param bound who answers joins or leaves a cluster just now: it neither counts nor promises anything
+     * The response to a join request.
+     *
+     * @param nodeId the responder's id
+     * @param address the responder's host:port
+     * @param askedMillis echoed from the request; 0 from older versions
+     * @param system the id of the responder's actor system, new after each start; 0 from older versions
+     * @param bound the responder is joining or leaving a cluster, so it is not counted and promises nothing
      */
     record Answer(
             Kind kind,
@@ -85,22 +89,22 @@ public sealed interface Handshake {
             implements Handshake {}
 
     enum Kind {
-        /** Who answers is in a cluster, and the caller may join it. */
+        /** The responder is in a cluster, and the caller may join it. */
         COME_IN,
-        /** Who answers is in no cluster itself. */
+        /** The responder is in no cluster. */
         NOT_IN_A_CLUSTER,
-        /** The same, and it has no journal: it neither votes nor promises anything to those who form a cluster anew. */
+        /** The responder is in no cluster and has no journal, so it neither votes nor makes promises. */
         NOT_IN_A_CLUSTER_AND_NEW,
-        /** Who answers is in no cluster, and for a while it will let nobody but the caller form one. */
+        /** The responder is in no cluster, and promises for a while to let only the caller form one. */
         FORM_IT,
         /** A node with the caller's id is in the cluster, at {@code sentence}; it may be gone. */
         ID_IN_USE,
         /**
-         * The caller has forgotten how it voted in the journal, and may join when it votes there no more. The node at
-         * {@code sentence} sees to that; empty: who answers does, or nobody yet.
+         * The caller has lost its journal and may join once it has been removed from the voters. The node at {@code
+         * sentence} does that; if that is empty, the responder does, or the leader is not yet known.
          */
         VOTE_STANDS,
-        /** Never: {@code sentence} says why. */
+        /** The caller is refused permanently; {@code sentence} gives the reason. */
         REFUSED
     }
 }

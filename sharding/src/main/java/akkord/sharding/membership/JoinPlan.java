@@ -14,12 +14,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a starting node does with the answers of the nodes it knows of: join, form a cluster, or go on asking. No
- * clock and no I/O: the answers count for a while after the time they are given with.
+ * Decides from the other nodes' answers whether a starting node joins, forms a cluster, or keeps polling. No clock and
+ * no I/O: each answer is passed with its time and expires after a while.
  */
 final class JoinPlan {
 
-    /** What to do now. */
+    /** The next action. */
     sealed interface Step {
 
         record Ask() implements Step {}
@@ -43,15 +43,15 @@ final class JoinPlan {
     private final Set<HostPort> asked = new LinkedHashSet<>();
     private final Map<String, Given> answers = new TreeMap<>();
     private final long begunMillis;
-    /** Voters that are in no cluster, and since when it has been these. */
+    /** The voters that respond and are in no cluster, and when that set last changed. */
     private List<Integer> present = List.of();
 
     private long presentSinceMillis;
 
     /**
-     * @param freshness how long an answer counts
-     * @param promise how long after the question a promise may be relied on
-     * @param lookAround how long {@link Formation.UnlessFound} asks before it forms
+     * @param freshness how long an answer stays valid
+     * @param promise how long after the request a promise may be relied on
+     * @param lookAround how long {@link Formation.UnlessFound} polls before it forms a cluster
      */
     JoinPlan(
             int nodeId,
@@ -68,50 +68,53 @@ final class JoinPlan {
         this.freshness = freshness;
         this.lookAround = lookAround;
         this.promise = promise;
-        // it is given for twice as long as it may be relied on
+        // a promise is given for twice as long as it may be relied on
         this.turnMillis = promise.multipliedBy(2).toMillis();
         this.begunMillis = nowMillis;
         asked.addAll(others);
-        // its own voice counts like any other's
+        // this node's own answer counts like any other
         asked.add(self);
     }
 
-    /** Whom to ask, this node included. */
+    /** The nodes to poll, including this one. */
     Set<HostPort> asked() {
         return Set.copyOf(asked);
     }
 
-    /** By a node that may have moved since this one was told where it is: it cannot promise anything, nor be joined, unless it is asked. */
+    /**
+     * Polls a node that has sent a join request. Its address may have changed, and only a polled node can promise or be
+     * joined.
+     */
     void wasAskedBy(HostPort address) {
         if (formation instanceof Formation.ByMajority) asked.add(address);
     }
 
     void answered(Answer answer, long nowMillis) {
         answers.put(answer.address(), new Given(answer, nowMillis));
-        // whoever holds this node's id tells best whether it lives
+        // also poll the node named in the answer: the holder of this node's id, or the journal's leader
         boolean another = answer.kind() == Kind.ID_IN_USE || answer.kind() == Kind.VOTE_STANDS;
         if (another && !answer.sentence().isEmpty()) asked.add(HostPort.parse(answer.sentence()));
     }
 
     /**
-     * Whether it lets this node form the cluster still. A promise is as old as its question: one that lay in the mailbox of a node
-     * that was frozen has run out meanwhile.
+     * Whether the answer is a promise that still holds. Its age counts from the request, so one that waited in the
+     * mailbox of a frozen node has expired.
      */
     private boolean isPromise(Answer answer, long nowMillis) {
         boolean stands = answer.askedMillis() == 0 || nowMillis - answer.askedMillis() <= promise.toMillis();
         return answer.kind() == Kind.FORM_IT && stands;
     }
 
-    /** The number that this node's answer had, see {@link Answer#system}. */
+    /** The {@link Answer#system} of that node's last answer; 0 if there is none. */
     long systemOf(HostPort address) {
         Given given = answers.get(address.toString());
         return given == null ? 0 : given.answer().system();
     }
 
     /**
-     * Whether to ask for leave to form the cluster. One of those who are there does at a time, lest they compete: the least at first.
-     * It may be unable to, as it sees too few of the others or does not know yet that it votes; so each has its turn, which is as long
-     * as promises to the one before hold.
+     * Whether to request permission to form the cluster. The responding voters take turns, lowest id first, so that
+     * they do not compete. Turns are needed because a node may see too few others, or not yet know that it is a voter.
+     * A turn lasts as long as the promises to the previous candidate.
      */
     boolean wantsToForm(long nowMillis) {
         if (!(formation instanceof Formation.ByMajority majority)) return false;
@@ -153,7 +156,7 @@ final class JoinPlan {
         return promised.size() * 2 > majority.voters().size();
     }
 
-    /** A cluster that one of those who answer was in before; null when there is none. It comes up again by itself. */
+    /** The id of a cluster that a responding node belonged to, or null. That cluster re-forms by itself. */
     private @Nullable String formerCluster(long nowMillis) {
         for (Answer answer : fresh(nowMillis)) if (answer.clusterId() != null) return answer.clusterId();
         return null;
@@ -186,7 +189,7 @@ final class JoinPlan {
         return nodes;
     }
 
-    /** For a person who waits: how it stands. */
+    /** Describes the join status, for log and error messages. */
     String standing(long nowMillis) {
         List<Answer> others = fresh(nowMillis).stream()
                 .filter(answer -> answer.nodeId() != nodeId || !answer.address().equals(self.toString()))

@@ -9,18 +9,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The cluster that this node has joined or formed: whether it is still there, and whether there is another one. Once it has asked to
- * be taken in, a node's actor system belongs to that cluster or to none: its members may count it as one of them already. So
- * where the cluster has ended, the node begins anew. No clock and no I/O.
+ * Tracks whether the cluster that this node joined or formed still exists, and whether there is another one. After a
+ * join request the actor system cannot join a different cluster, because the members may already count it. So if the
+ * cluster has ended, the node must restart. No clock and no I/O.
  */
 final class JoinedCluster {
 
     private final Duration patience;
 
-    /** The number of the actor system (see {@link Answer#system}) of each member but this node, by its address. */
+    /** The {@link Answer#system} of each other member, by address. */
     private final Map<String, Long> members = new HashMap<>();
 
-    /** Addresses of those of them that say themselves that they are in that cluster no more. */
+    /** The addresses of the members that report that they are no longer in the cluster. */
     private final Set<String> left = new HashSet<>();
 
     /** Members of another cluster, by address. */
@@ -29,7 +29,7 @@ final class JoinedCluster {
     private long heardMillis;
     private long elsewhereSinceMillis;
 
-    /** @param patience for how long nobody of the cluster may be heard, and another one be heard, before that means anything */
+    /** @param patience how long the cluster must be silent, or another cluster visible, before that counts */
     JoinedCluster(Duration patience, long nowMillis) {
         this.patience = patience;
         this.heardMillis = nowMillis;
@@ -61,13 +61,16 @@ final class JoinedCluster {
         }
     }
 
-    /** Whether nobody is left who could take this node in. */
+    /** Whether no member is left that could admit this node. */
     boolean hasEnded(long nowMillis) {
         if (members.isEmpty()) return false;
         return left.containsAll(members.keySet()) || nowMillis - heardMillis > patience.toMillis();
     }
 
-    /** Whether there has been another cluster for a while: news of a new member may be on their way. */
+    /**
+     * Whether another cluster has been visible for a while. The delay allows for the membership event of a new member
+     * to arrive.
+     */
     boolean isNotTheOnlyOne(long nowMillis) {
         return !elsewhere.isEmpty() && nowMillis - elsewhereSinceMillis > patience.toMillis();
     }

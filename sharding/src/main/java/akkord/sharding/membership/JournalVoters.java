@@ -30,7 +30,7 @@ public final class JournalVoters {
     /** The journal's voters. */
     public interface Votes {
 
-        /** Whether this node leads the journal: then it is this node's turn. */
+        /** Whether this node leads the journal. Only the leader changes the voters. */
         boolean leads();
 
         Set<Integer> voters();
@@ -77,7 +77,7 @@ public final class JournalVoters {
         this.cluster = Cluster.get(context.getSystem());
     }
 
-    /** @param registered ids of the nodes the controller knows; none when that is not known */
+    /** @param registered the node ids registered with the controller; empty if unknown */
     public static Behavior<?> create(
             Votes votes,
             Supplier<Set<Integer>> registered,
@@ -108,7 +108,7 @@ public final class JournalVoters {
         if (changing || !votes.leads()) return Behaviors.same();
         Set<Integer> candidates = members(this::isCandidate);
         Set<Integer> members = members(any -> true);
-        // who is in has asked with the right folder meanwhile, or will ask again when its former self has gone
+        // a member has rejoined with the right folder, or will ask again once its previous process is removed
         members.forEach(forgotten::remove);
         VoterPlan.givenUp(votes.voters(), members(JournalVoters::isLeaving))
                 .or(() -> VoterPlan.next(votes.voters(), candidates, members, registered.get(), forgotten.nodes()))

@@ -9,22 +9,25 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who sees whom, and whom to keep when some do not see each other: as many as possible that all do, chosen alike by
- * everyone who knows the same.
+ * The reachability graph of the cluster. If links are cut, it selects the largest set of nodes that all see each other;
+ * every node with the same input selects the same set.
  *
- * @param nodes the first are kept rather than the last
- * @param voters those among them whose majority has to stay together, in the same order
- * @param unseen by whom which nodes are not seen
+ * @param nodes in order of preference for being kept
+ * @param voters the nodes whose majority must stay together, in the same order
+ * @param unseen by observer, the nodes that it cannot reach
  */
 record Links<N>(List<N> nodes, List<N> voters, Map<N, Set<N>> unseen) {
 
-    /** The search doubles with each cut link; more nodes than these that all miss some are a network that is down. */
+    /**
+     * Limits the search, which is exponential in the cut links. With more affected nodes than this the network is down
+     * anyway.
+     */
     private static final int SEARCHED_MAX = 20;
 
     /**
-     * Whom {@code self} removes. Those to whom no way leads, over whichever nodes, are away: they go first, and what links
-     * are cut among the others is decided upon when they are gone. Nobody goes where no majority would be left of voters
-     * that see each other, although they are all there: leadership and the journal get by without.
+     * The nodes that {@code self} downs. Nodes that are not even indirectly reachable go first; cut links among the
+     * rest are resolved afterwards. If all nodes are up but no majority of the voters is fully connected, none is
+     * downed: leadership and the journal work without that.
      */
     Set<N> removedBy(N self) {
         Set<N> side = side(self);
@@ -32,11 +35,11 @@ record Links<N>(List<N> nodes, List<N> voters, Map<N, Set<N>> unseen) {
         if (side.size() < nodes.size()) return without(side);
         Set<N> kept = kept();
         if (!isMajority(kept)) return Set.of();
-        // whoever is not kept ends itself and leaves it to the others to remove their others
+        // a node that is not kept downs only itself; the kept nodes down the rest
         return kept.contains(self) ? without(kept) : Set.of(self);
     }
 
-    /** All to whom a way leads from {@code self}, over nodes that see each other. */
+    /** The nodes that {@code self} reaches directly or indirectly. */
     Set<N> side(N self) {
         Set<N> side = new HashSet<>(Set.of(self));
         Deque<N> next = new ArrayDeque<>(side);
@@ -47,7 +50,9 @@ record Links<N>(List<N> nodes, List<N> voters, Map<N, Set<N>> unseen) {
         return side;
     }
 
-    /** Nodes that see each other: first as many voters as possible, then of the others those that see these. */
+    /**
+     * A fully connected set: as many voters as possible, then as many other nodes as possible that see those voters.
+     */
     Set<N> kept() {
         Set<N> keptVoters = largestSeeingEachOther(voters);
         List<N> others = nodes.stream()
@@ -60,7 +65,10 @@ record Links<N>(List<N> nodes, List<N> voters, Map<N, Set<N>> unseen) {
         return kept;
     }
 
-    /** Tries both with whoever misses most of the others and without; among very many, only without. */
+    /**
+     * Branches on the node with the most cut links: with it and without it. Above {@code SEARCHED_MAX} nodes, only
+     * without.
+     */
     private Set<N> largestSeeingEachOther(List<N> among) {
         N worst = null;
         int most = 0;
@@ -80,7 +88,7 @@ record Links<N>(List<N> nodes, List<N> voters, Map<N, Set<N>> unseen) {
         return isPreferred(with, without) ? with : without;
     }
 
-    /** The larger; of equal ones, that with the first node that is not in both. */
+    /** Prefers the larger set; on a tie, the set with the first node that is not in both. */
     private boolean isPreferred(Set<N> some, Set<N> others) {
         if (some.size() != others.size()) return some.size() > others.size();
         for (N node : nodes) if (some.contains(node) != others.contains(node)) return some.contains(node);
@@ -91,7 +99,7 @@ record Links<N>(List<N> nodes, List<N> voters, Map<N, Set<N>> unseen) {
         return (int) among.stream().filter(other -> !seeEachOther(node, other)).count();
     }
 
-    /** Of two halves, the one with the first voter. */
+    /** On a tie, the half with the first voter is the majority. */
     private boolean isMajority(Set<N> some) {
         long staying = voters.stream().filter(some::contains).count();
         if (staying * 2 == voters.size()) return !voters.isEmpty() && some.contains(voters.get(0));

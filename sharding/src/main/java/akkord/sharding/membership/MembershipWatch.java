@@ -20,8 +20,8 @@ import akkord.sharding.allocation.NodeRole;
 import java.util.Map;
 
 /**
- * Turns the cluster's membership events into lines of the cluster log. Who joins is told by the controller,
- * with whom a node registers when it can work.
+ * Turns the cluster's membership events into lines of the cluster log. Joins are logged by the controller instead, when
+ * the node registers.
  */
 public final class MembershipWatch {
 
@@ -54,7 +54,7 @@ public final class MembershipWatch {
         });
     }
 
-    /** To a node that has left, Akka says in the end that all others are removed. */
+    /** After this node has left, Akka reports all other members as removed. */
     private static boolean ofItsOwnEnd(ActorSystem<?> system, MemberRemoved removed) {
         Member self = Cluster.get(system).selfMember();
         return self.status().equals(MemberStatus.removed())

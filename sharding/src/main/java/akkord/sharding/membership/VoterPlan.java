@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Who should vote in the journal: every node with the role {@code controller} that is up, and those that were and
- * are away. Only a node that was removed from the cluster, or has forgotten how it voted, loses its vote, and one of two that stops in
- * order: a majority must not shrink with what happens to be reachable.
+ * Decides the journal's voters: every node with the role {@code controller} that is up, and former ones that are away.
+ * A node loses its vote only if it was removed from the cluster, has lost its journal, or is one of two voters and
+ * stops gracefully. The majority must not shrink with mere reachability.
  */
 final class VoterPlan {
 
@@ -17,10 +17,11 @@ final class VoterPlan {
     private VoterPlan() {}
 
     /**
-     * Of two voters the one that stays could do nothing alone, not even take the other's vote back later. So it does while the other is
-     * about to leave in order, and can agree. Of more the others have a majority, and one that leaves keeps its vote.
+     * Removes a leaving voter if there are exactly two. The remaining one would have no majority, even to remove the
+     * other later, so this happens while the leaving one can still agree. With more voters a leaving node keeps its
+     * vote.
      *
-     * @param leaving ids of the members that stop
+     * @param leaving the ids of the members that are stopping
      */
     static Optional<Change> givenUp(Set<Integer> voters, Set<Integer> leaving) {
         return voters.size() != 2
@@ -29,11 +30,11 @@ final class VoterPlan {
     }
 
     /**
-     * @param voters now
-     * @param candidates ids of the members with the role that are up and can be reached
-     * @param members ids of all members, whatever their state
-     * @param registered ids of the nodes the controller knows; none when that is not known
-     * @param forgetful ids of the nodes that do not know any more how they voted
+     * @param voters the current voters
+     * @param candidates the ids of the members with the role that are up and reachable
+     * @param members the ids of all members, in any state
+     * @param registered the node ids registered with the controller; empty if unknown
+     * @param forgetful the ids of the nodes that have lost their journal
      */
     static Optional<Change> next(
             Set<Integer> voters,

@@ -1,6 +1,6 @@
 /**
- * Who is in the Akka cluster: joining or forming it, and telling the cluster log who comes, goes and cannot
- * be reached. Knows Akka Cluster; knows nothing of the controller's view of nodes.
+ * Membership of the Akka cluster: joining or forming it, and logging the nodes that leave or become unreachable.
+ * Depends on Akka Cluster, not on the controller's view of nodes.
  */
 @NullMarked
 package akkord.sharding.membership;

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The image in a volatile field; who waits for a change is looked at once with each new image. */
+/** Holds the metadata image in a volatile field, and tests the conditions of all waiters against each new image. */
 public final class ImageCache implements MetadataCache {
 
     private final int waitingMax;
@@ -22,7 +22,7 @@ public final class ImageCache implements MetadataCache {
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile @Nullable ServingCheck otherNodes;
 
-    /** @param waitingMax more than this many waiting at once are refused */
+    /** @param waitingMax the limit of concurrent waiters; further ones are refused */
     public ImageCache(int waitingMax) {
         this.waitingMax = waitingMax;
     }
@@ -42,7 +42,7 @@ public final class ImageCache implements MetadataCache {
                     "too many requests wait for a change of the cluster's metadata (" + waitingMax + "); try again"));
         Waiter waiter = new Waiter(condition, new CompletableFuture<>());
         waiting.add(waiter);
-        // published between the test and the add: nobody else would look at this waiter
+        // test again: an image published between the first test and the add has missed this waiter
         waiter.offer(image);
         return waiter.result
                 .orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS)
@@ -60,7 +60,7 @@ public final class ImageCache implements MetadataCache {
         return check == null ? CompletableFuture.completedFuture(null) : check.await(version, topics, atMost);
     }
 
-    /** Replaces the image, whole, and answers those whose condition it meets. One caller at a time. */
+    /** Replaces the image and completes the waiters whose condition it meets. One caller at a time. */
     void publish(MetadataImage next) {
         image = next;
         for (Waiter waiter : waiting) waiter.offer(next);
@@ -70,7 +70,7 @@ public final class ImageCache implements MetadataCache {
         return waiting.size();
     }
 
-    /** Compared by identity: two may wait for the same. */
+    /** Compared by identity, because two waiters may have the same condition. */
     private static final class Waiter {
 
         private final Predicate<MetadataImage> condition;

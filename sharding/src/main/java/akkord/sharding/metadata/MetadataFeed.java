@@ -17,18 +17,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds the {@link ImageCache}: subscribes to whoever is the controller, applies its updates in order, and
- * asks for the whole image again when one is missing.
+ * Feeds the {@link ImageCache}: subscribes to the current controller, applies its updates in order, and requests the
+ * whole image again if an update is missing.
  */
 public final class MetadataFeed {
 
-    /** What the actor understands. */
+    /** The actor's messages. */
     public sealed interface Command {}
 
-    /** Subscribe there from now on. */
+    /** Makes the feed subscribe to this controller. */
     public record ControllerFound(ActorRef<ControllerCommand> controller) implements Command {}
 
-    /** The image has this version, or a later one, by now. */
+    /** The controller's image has at least this version. */
     public record VersionTold(long version) implements Command {}
 
     private record Updated(MetadataUpdate update) implements Command {}
@@ -53,7 +53,10 @@ public final class MetadataFeed {
     private final UpdateParts parts = new UpdateParts();
     private final UpdatePacking packing;
     private @Nullable ActorRef<ControllerCommand> controller;
-    /** Until the next asking: twice as long each time, for the whole image may take its time. */
+    /**
+     * The delay before the next subscription retry. It doubles each time, because the whole image may be slow to
+     * arrive.
+     */
     private Duration pause;
 
     private long toldVersion;
@@ -79,8 +82,8 @@ public final class MetadataFeed {
     }
 
     /**
-     * @param listener told every new image after the cache shows it
-     * @param subscribeRetry how long to wait for the whole image before asking again; twice as long each further time
+     * @param listener called with every new image after it is in the cache
+     * @param subscribeRetry how long to wait for the whole image before retrying; doubles with each retry
      */
     public static Behavior<Command> create(
             int nodeId, ImageCache cache, Applier applier, Consumer<MetadataImage> listener, Duration subscribeRetry) {
@@ -101,14 +104,14 @@ public final class MetadataFeed {
         return subscribe();
     }
 
-    /** An update may be on its way; one that is missing still when the next version is told was lost. */
+    /** An update may be in transit, so it counts as lost only if it is still missing at the next announcement. */
     private Behavior<Command> onVersion(long version) {
         boolean missing = cache.image().version() < toldVersion;
         toldVersion = version;
         return missing ? subscribeOnce() : Behaviors.same();
     }
 
-    /** Not while an answer is awaited: each may be large. */
+    /** Subscribes unless a response is pending, because each response may be large. */
     private Behavior<Command> subscribeOnce() {
         return timers.isTimerActive(Tick.SUBSCRIBE) ? Behaviors.same() : subscribe();
     }
@@ -123,7 +126,7 @@ public final class MetadataFeed {
     private Behavior<Command> onPart(MetadataUpdate.Part part) {
         MetadataUpdate update = parts.join(part);
         if (update != null) return onUpdate(update);
-        // it is on its way: to ask again would only bring the same once more
+        // the update is still arriving: postpone the retry, which would only send it again
         if (timers.isTimerActive(Tick.SUBSCRIBE)) timers.startSingleTimer(Tick.SUBSCRIBE, pause);
         return Behaviors.same();
     }
@@ -135,7 +138,7 @@ public final class MetadataFeed {
         if (next.isEmpty()) return subscribeOnce();
         MetadataImage image = next.get();
         boolean news = image != cache.image();
-        // a late or repeated one says nothing about what is missing: whoever asked for the whole asks on
+        // a late or duplicate update does not answer the subscription, so the retry stays scheduled
         boolean answer =
                 update instanceof MetadataUpdate.Whole whole && whole.image().version() >= image.version();
         if (news || answer) {
@@ -148,7 +151,7 @@ public final class MetadataFeed {
         return Behaviors.same();
     }
 
-    /** A mistake of whoever listens must not end the feed: a node that hears nothing any more goes on as if all were well. */
+    /** A listener's exception must not stop the feed, or the node would keep running on stale metadata. */
     private void tellListener(MetadataImage image) {
         try {
             listener.accept(image);

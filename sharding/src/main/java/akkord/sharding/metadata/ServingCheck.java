@@ -35,7 +35,7 @@ import java.util.concurrent.TimeoutException;
 /** Asks all nodes whether they know new topics and serve their partitions, and answers the same question for this node. */
 public final class ServingCheck {
 
-    /** Crosses nodes, from {@link Feature#SERVING_CHECK} on. */
+    /** Serialized between nodes, from {@link Feature#SERVING_CHECK} on. */
     public sealed interface Message {}
 
     record Query(long version, List<String> topics, ActorRef<Status> replyTo) implements Message {}
@@ -45,7 +45,7 @@ public final class ServingCheck {
     /** Under {@code /system}, on every node. */
     private static final String NAME = "serving-check";
 
-    /** So many of the longest names fill half of a message between nodes. */
+    /** This many names of maximum length fill half of a message between nodes. */
     private static final int TOPICS_PER_QUERY_MAX = 500;
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
@@ -159,7 +159,7 @@ public final class ServingCheck {
             return all;
         }
 
-        /** Of the partitions that have a leader. */
+        /** The leader epochs of the partitions that have a leader. */
         private Map<TopicPartition, Integer> leaderEpochs(MetadataImage image) {
             Map<TopicPartition, Integer> epochs = new HashMap<>();
             for (String name : topics) {

@@ -16,9 +16,9 @@ record Addresses(int grpcPort, int kafkaPort, int clusterPort) {
     }
 
     /**
-     * As {@link #check}, for a node that was about to start in this process: what it had open may take a moment to close.
+     * Like {@link #check}, with retries, after an aborted start in this process whose ports may take a moment to close.
      *
-     * @param pause before each further look
+     * @param pause runs before each retry
      */
     static Addresses checkAgain(NodeSettings settings, Runnable pause) {
         for (int tries = 1; ; tries++) {

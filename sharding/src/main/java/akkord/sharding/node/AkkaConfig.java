@@ -12,13 +12,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What Akka is told of the node's own settings. */
+/** Derives Akka's configuration from the node's settings. */
 final class AkkaConfig {
 
-    /** Akka gives a phase up so much later than the node its own wait in it. */
+    /** Akka's timeout of a shutdown phase is this much longer than the node's own timeout in it. */
     private static final Duration PHASE_MARGIN = Duration.ofSeconds(2);
 
-    /** Akka's own without the one for Scala's types, which no message here has: loading it costs every start. */
+    /** Akka's default modules without the Scala one, which no message needs and which slows every start. */
     private static final List<String> JACKSON_MODULES = List.of(
             "akka.serialization.jackson.AkkaJacksonModule",
             "akka.serialization.jackson.AkkaTypedJacksonModule",
@@ -41,17 +41,19 @@ final class AkkaConfig {
         return ConfigFactory.parseMap(own, "the node's settings").withFallback(effective);
     }
 
-    /** How long the steps of a stop may take: Akka goes on with the next one then, whatever is still under way. */
+    /**
+     * The timeouts of the shutdown phases. After a timeout Akka starts the next phase, even if tasks are still running.
+     */
     private static Map<String, String> phases(NodeSettings settings, Config effective) {
         Duration connections = effective.getDuration("akkord.kafka.drain-timeout");
         Duration calls = effective.getDuration("akkord.grpc.unbind-deadline");
         Duration partitions = settings.bounds().closeTimeout();
         return Map.of(
                 timeoutOf(Step.HAND_OVER), text(settings.bounds().handOverTimeout()),
-                // the connections' own time, then that of their threads
+                // one timeout for the connections, and one for their threads
                 timeoutOf(Step.CLOSE_DOORS), text(connections.multipliedBy(2)),
                 timeoutOf(Step.DRAIN_DOORS), text(calls),
-                // the partitions' own time, then that of the logs that are left
+                // one timeout for the partitions, and one for the remaining logs
                 timeoutOf(Step.CLOSE_PARTITIONS), text(partitions.multipliedBy(2)));
     }
 

@@ -11,12 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
-/** The engines of Akka's remoting, keyed by the cluster's secret. The handshake decides; nothing is left to verify after it. */
+/**
+ * The TLS engines of Akka's remoting, with keys derived from the cluster secret. The handshake authenticates the peer,
+ * so no session check is needed afterwards.
+ */
 final class ClusterPortTls implements SSLEngineProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPortTls.class);
 
-    /** A node with another secret tries several times a second. */
+    /** The minimum interval between warnings: a node with another secret retries several times a second. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ClusterTls tls;

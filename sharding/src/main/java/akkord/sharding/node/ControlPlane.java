@@ -36,7 +36,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What this node has of the cluster's brain: the controller while it leads the journal, a link to it, and the image. */
+/**
+ * This node's part of the control plane: the controller while the node leads the journal, the link to the controller,
+ * and the metadata image.
+ */
 final class ControlPlane {
 
     private final Cluster cluster;
@@ -61,7 +64,7 @@ final class ControlPlane {
         this.host = host;
     }
 
-    /** @param imageListener told every new image after the cache shows it */
+    /** @param imageListener called with every new image after it is in the cache */
     static ControlPlane start(
             ActorSystem<?> system,
             NodeSettings settings,
@@ -106,12 +109,12 @@ final class ControlPlane {
         return link;
     }
 
-    /** Who votes in the journal. */
+    /** The journal's quorum. */
     QuorumView quorum() {
         return quorum;
     }
 
-    /** That node does not answer this one. */
+    /** Reports a node that does not respond to this one. */
     void suspected(int nodeId) {
         host.tell(new ControllerHost.Suspected(nodeId));
     }
@@ -122,9 +125,9 @@ final class ControlPlane {
     }
 
     /**
-     * Makes the node known to the controller; completes with the image that shows it. Asks again when the
-     * controller has moved meanwhile.
-     * @return fails with {@link akka.pattern.StatusReply.ErrorMessage} when the cluster does not want it.
+     * Registers the node with the controller, retrying if the controller moves. Completes with the image that shows it.
+     *
+     * @return fails with {@link akka.pattern.StatusReply.ErrorMessage} if the cluster refuses the node
      */
     CompletionStage<MetadataImage> register(NodeImage node, @Nullable String expectedClusterId) {
         Duration atMost = settings.bounds().startStepTimeout();
@@ -154,10 +157,10 @@ final class ControlPlane {
     }
 
     /**
-     * After all nodes had ended the controller has a former process of this node for one that is up, and nobody who could tell
-     * otherwise: where this one has moved, it would be taken for another node with the same id.
+     * Reports this node's previous process as down. After a restart of all nodes the controller still records it as up,
+     * and would treat this node at a new address as a duplicate id.
      *
-     * @return false: there is no such process, or it is a member of the cluster
+     * @return false if there is no such process, or it is a cluster member
      */
     private CompletionStage<Boolean> formerIsReportedDown(NodeImage node, Duration atMost) {
         return cache.await(image -> !image.nodes().isEmpty(), atMost).thenCompose(image -> {
@@ -166,7 +169,7 @@ final class ControlPlane {
                 return CompletableFuture.completedFuture(false);
             return link.<StatusReply<Done>>ask(replyTo ->
                             new ReportNodeStatus(former.id(), former.incarnation(), NodeStatus.DOWN, 0, replyTo))
-                    // lost with the controller, it is said again to the next one
+                    // ignore a failure: the registration is retried, which repeats the report
                     .handle((told, failure) -> true);
         });
     }

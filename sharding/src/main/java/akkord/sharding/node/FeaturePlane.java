@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the cluster's feature level: notes it in the data folder, and starts what has waited for it. Any thread. */
+/**
+ * Follows the cluster's feature level: stores it in the data folder, and starts the components that wait for it.
+ * Thread-safe.
+ */
 final class FeaturePlane {
 
     private static final Logger LOG = LoggerFactory.getLogger(FeaturePlane.class);

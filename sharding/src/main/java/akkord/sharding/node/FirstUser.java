@@ -17,7 +17,10 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The user that a cluster without users is given at a node's start, so that somebody can log in and make the others. */
+/**
+ * The user created at a node's start if the cluster has none, so that an administrator can log in and create the
+ * others.
+ */
 final class FirstUser {
     private static final String BLOCK = "akkord.security.first-user";
     private static final Logger LOG = LoggerFactory.getLogger(FirstUser.class);
@@ -30,7 +33,7 @@ final class FirstUser {
         this.password = password;
     }
 
-    /** @throws StartFailedException where the settings say only half */
+    /** @throws StartFailedException if only one of name and password is set */
     static FirstUser of(Config effective) {
         Config block = effective.getConfig(BLOCK);
         String name = block.getString("name");
@@ -49,7 +52,10 @@ final class FirstUser {
         }
     }
 
-    /** Completes when this node's image has a user. A refusal does not end the start: in an upgrade, users come with the last node. */
+    /**
+     * Completes when this node's image has a user. A refusal does not fail the start: during a rolling upgrade, users
+     * become available with the last node.
+     */
     CompletionStage<?> create(ControllerAccess controller, MetadataCache metadata, Duration shownWithin) {
         if (name.isEmpty() || !metadata.image().security().users().isEmpty())
             return CompletableFuture.completedFuture(List.of());

@@ -22,7 +22,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The logs of a node, in all its folders: how they are opened, and what becomes known when a folder fails. */
+/** Opens the logs in all folders of a node, and reports folders that fail. */
 final class FolderPlane {
 
     private static final Logger LOG = LoggerFactory.getLogger(FolderPlane.class);
@@ -31,7 +31,7 @@ final class FolderPlane {
 
     private FolderPlane() {}
 
-    /** @throws StartFailedException the node's own folder cannot be used; it can do without the others */
+    /** @throws StartFailedException if the node's main folder is unusable; the others are optional */
     static NodeLogs open(DataFolders data, Config effective, LiveSettings live, Clock clock) {
         LastProcess last = LastProcess.read(data.path());
         PageCache pageCache = last != null && last.logsWholeOnThisBoot() ? PageCache.KEPT : PageCache.MAY_BE_LOST;
@@ -69,7 +69,9 @@ final class FolderPlane {
         }
     }
 
-    /** Whoever starts here next must not count on what is in a folder that was not there all the time. */
+    /**
+     * Watches the folders. A failure is noted on disk, so that the next process does not trust that folder's records.
+     */
     static void watch(NodeLogs logs, Duration interval, int nodeId, ClusterEvents events, ProcessNotes notes) {
         if (logs.all().stream().anyMatch(folder -> folder.failure() != null)) notes.mayLackRecords();
         logs.watch(interval, (folder, why, replicas) -> {

@@ -6,22 +6,25 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/** Looks at a port before anything is started, so that a port in use is a sentence and not a half-started node. */
+/**
+ * Checks a port before anything is started, so that a port in use gives a clear error instead of a half-started node.
+ */
 final class FreePort {
 
     private FreePort() {}
 
     /**
-     * The port itself, or for 0 one that is free now.
+     * Returns the port, or a free one for 0.
      *
-     * @param flag and {@code key}: what to change when it is taken
-     * @throws StartFailedException it is taken, or the host is no address of this machine
+     * @param flag the option to name in the error message
+     * @param key the setting to name in the error message
+     * @throws StartFailedException if the port is taken, or the host is not an address of this machine
      */
     static int check(String host, int port, String flag, String key) {
         return bind(host, port, "--host (akkord.host)", flag + " (" + key + ")");
     }
 
-    /** The same for a further listener. */
+    /** Like {@link #check}, for an additional listener. */
     static int ofListener(String host, ListenerAddress listener) {
         String setting = "listeners (" + listener + ")";
         return bind(host, listener.port(), setting, setting);

@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The coordinators of consumer groups that run on this node, and the way to all of them. Nothing of it is started with
- * the node: the first question does it, or a moment that is late enough not to be felt.
+ * The group coordinators on this node, and access to those on all nodes. They start lazily: on the first request, or
+ * shortly after the node has started.
  */
 final class GroupPlane {
 
@@ -60,7 +60,7 @@ final class GroupPlane {
     private final ControllerAccess controller;
     private final FirstUse regions = new FirstUse(this::startRegions);
     private final GroupLink link;
-    /** Sessions must not end because somebody sets the machine's clock. */
+    /** A steady clock, so that sessions do not expire when the machine's clock is set. */
     private final LongSupplier clock = SteadyTime::millis;
 
     private final SharePlane shares;
@@ -105,17 +105,19 @@ final class GroupPlane {
         return shares.access();
     }
 
-    /** Who writes dead letters of share groups. */
+    /** Sets the writer of the share groups' dead letters. */
     void deadLetters(CompletionStage<DeadLetters> who) {
         shares.deadLetters(who);
     }
 
-    /** Who knows to which transaction offsets belong. */
+    /** Sets the access to transaction coordinators, which know the transaction that offsets belong to. */
     void transactions(TransactionAccess known) {
         transactions = known;
     }
 
-    /** Other nodes need this one's regions, too: who is the oldest of the cluster says where coordinators run. */
+    /**
+     * Starts the regions even without a request, because other nodes need them: the oldest node allocates all shards.
+     */
     void startSoon(BooleanSupplier portsOpen) {
         RegionStart.schedule(system, config.getDuration("start-after"), portsOpen, () -> regions.begin()
                 .exceptionally(failure -> {

@@ -12,9 +12,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * The latest connections to the cluster port. One that has not finished its handshake when so many later ones have come is closed:
- * each holds 100 KiB of the heap. Akka's remoting has no such bound and hands out neither socket nor address, so this class uses its
- * internal API (decision 23). There is no deadline, since nodes watch each other by silent connections. Any thread.
+ * Limits pending TLS handshakes on the cluster port, each of which holds 100 KiB of heap. A connection is closed if its
+ * handshake is unfinished when {@code countMax} later ones have arrived. Akka's remoting has no such limit and exposes
+ * neither socket nor address, so this class uses its internal API (decision 23). There is no timeout, because nodes
+ * watch each other through idle connections. Thread-safe.
  */
 final class HalfHandshakes {
 
@@ -40,7 +41,7 @@ final class HalfHandshakes {
         this.onClosed = onClosed;
     }
 
-    /** Only where Akka asks for an engine: in the constructor of its actor. */
+    /** Must be called while Akka requests an engine, which is in the constructor of the owning actor. */
     synchronized void add(SSLEngine engine) {
         ActorRef owner = ActorCell$.MODULE$
                 .contextStack()

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a node does first when it stops: others lead its partitions, its producers go there, then another leads the journal
- * and runs the controller, while this one still answers. So nobody waits for it.
+ * The first step of a graceful stop. Partition leadership moves to other nodes, producers follow, and then the
+ * journal's leadership and the controller move. The node keeps serving meanwhile, so that clients do not stall.
  */
 final class HandOver {
 
@@ -47,7 +47,7 @@ final class HandOver {
         this.farewell = bounds.stopFarewell();
     }
 
-    /** Fails with a timeout when nobody takes over in time: the node stops all the same. */
+    /** Fails with a timeout if no node takes over in time; the node stops anyway. */
     CompletionStage<?> run() {
         if (successor(cache.image().nodes().keySet()).isEmpty())
             return CompletableFuture.completedFuture(Done.getInstance());
@@ -61,7 +61,7 @@ final class HandOver {
                 .orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Where two vote in the journal, the other one takes this node's vote back, and needs it to agree. */
+    /** With two voters, waits until the other has removed this node's vote, which needs this node's agreement. */
     CompletionStage<?> giveUpVote() {
         return whenVoteIsGivenUp(ReplicatedJournal.get(system), System.nanoTime() + atMost.toNanos());
     }
@@ -82,7 +82,7 @@ final class HandOver {
                 () -> {}, CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    /** Last, so that another controller starts when nobody waits for a new leader any more. */
+    /** Runs last, so that the controller moves only when no client is waiting for a new leader. */
     private CompletionStage<Void> handOverJournal() {
         ReplicatedJournal journal = ReplicatedJournal.get(system);
         return successor(journal.voters())
@@ -90,7 +90,7 @@ final class HandOver {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    /** The image that says that this node is leaving also gives its partitions to others, where others can lead. */
+    /** The image that marks this node as leaving also moves its partitions to other leaders, where possible. */
     private boolean showsUp(MetadataImage image) {
         NodeImage shown = image.nodes().get(self.id());
         return shown == null || shown.status() == NodeStatus.UP;

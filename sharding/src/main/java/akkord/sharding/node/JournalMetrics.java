@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The journal as this node knows it. */
+/** The metrics of the journal, as seen by this node. */
 final class JournalMetrics implements Reporter {
 
     private final Supplier<JournalQuorum> quorum;
@@ -41,7 +41,7 @@ final class JournalMetrics implements Reporter {
                         .is((double) bytes(folder.toFile())));
     }
 
-    /** By {@link File}, for which a file that is deleted meanwhile is empty and no failure. */
+    /** Uses {@link File}, which reports a concurrently deleted file as empty instead of throwing. */
     private static long bytes(File file) {
         File[] inside = file.listFiles();
         return inside == null

@@ -9,7 +9,7 @@ import akkord.persistence.journal.peer.PeerAddresses;
 import akkord.sharding.allocation.NodeRole;
 import java.util.Optional;
 
-/** Where the journal's nodes are: where the cluster's members are. One that cannot be reached now is tried all the same. */
+/** Resolves the journal's peers to the addresses of the cluster's members, including unreachable ones. */
 final class JournalPeers implements PeerAddresses {
 
     private final Cluster cluster;
@@ -23,7 +23,7 @@ final class JournalPeers implements PeerAddresses {
         Address found = null;
         for (Member member : cluster.state().getMembers()) {
             if (NodeRole.nodeId(member).orElse(-1) != nodeId) continue;
-            // one that was declared down may have a successor at another address
+            // prefer a member that is not down: the node may have restarted at another address
             if (found == null || !member.status().equals(MemberStatus.down())) found = member.address();
         }
         return Optional.ofNullable(found);

@@ -16,19 +16,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated journal of this node, where the node is to vote in it. */
+/** Starts the replicated journal on a node that is a voter. */
 final class JournalPlane {
 
     private JournalPlane() {}
 
-    /** Who leads the journal. @param term grows with every leader */
+    /**
+     * Whether this node leads the journal.
+     *
+     * @param term increases with every new leader
+     */
     record JournalLeader(boolean here, long term) {}
 
     /**
-     * Completes when the journal serves; at once when this node has none: because it does not vote, or because
-     * the operator has configured another journal. In the latter case whoever may lead does.
+     * Completes when the journal is ready. Completes immediately if this node has none, because it is not a voter or
+     * the operator has configured another journal. In that case a node with the controller role and no join list acts
+     * as the leader.
      *
-     * @param leadership told when this node begins or ceases to lead the journal
+     * @param leadership called when this node gains or loses the journal's leadership
      */
     static CompletionStage<?> start(
             ActorSystem<?> system,
@@ -48,7 +53,7 @@ final class JournalPlane {
         return ReplicatedJournal.start(system, journal);
     }
 
-    /** As the Kafka door tells it. */
+    /** The quorum in the form that the Kafka port reports. */
     static JournalQuorum quorum(ActorSystem<?> system) {
         ReplicatedJournal here = ReplicatedJournal.get(system);
         return new JournalQuorum(here.term(), here.voters(), here.logEnds(), here.committedBelow());

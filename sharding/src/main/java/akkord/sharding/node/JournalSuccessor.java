@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Who leads the journal, and so runs the controller, after a node that stops: whoever leads the fewest partitions. A controller
- * that begins has much to do, and producers wait for a node that leads.
+ * Chooses the journal's next leader, and so the controller's node, when a node stops: the node that leads the fewest
+ * partitions. A starting controller causes load, which would delay the producers of a busy node.
  */
 final class JournalSuccessor {
 
@@ -21,8 +21,8 @@ final class JournalSuccessor {
 
     /**
      * @param stopping the node that stops
-     * @param among who votes in the journal
-     * @return empty when nobody else is up
+     * @param among the candidates, usually the journal's voters
+     * @return empty if no other candidate is up
      */
     static Optional<Integer> of(MetadataImage image, int stopping, Set<Integer> among) {
         Map<Integer, Long> led = image.topics().values().stream()

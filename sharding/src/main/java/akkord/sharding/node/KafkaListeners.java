@@ -52,7 +52,10 @@ record KafkaListeners(List<ListenerPort> ports, List<ListenerAddress> advertised
         return new KafkaListeners(List.copyOf(ports), List.copyOf(advertised));
     }
 
-    /** One that only repeats the port of {@code listeners} moves with it, when a flag or the system chooses another. */
+    /**
+     * An advertised port equal to the one in {@code listeners} follows the actual port, if a flag or the system chooses
+     * another.
+     */
     private static int advertisedPort(DeclaredListeners declared, String name, int actual) {
         int written = declared.bound(name).map(ListenerAddress::port).orElse(KAFKAS_PORT);
         return declared.advertised(name)

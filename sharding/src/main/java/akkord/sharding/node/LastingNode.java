@@ -16,18 +16,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that comes back. One that the cluster has removed though it lives, because it was frozen, starved or cut off, stops all it
- * has and begins anew, with its data, its ports and in its process: whoever supervises that sees one node. It looks for its cluster
- * until it finds it. It ends only when it is stopped, the cluster refuses it, or a part of it fails.
+ * Restarts a node that the cluster has removed while it was alive (frozen, starved or cut off). The node restarts in
+ * the same process with the same data and ports, so a supervisor sees no exit, and searches for its cluster until it
+ * finds it. It ends only if it is stopped, the cluster refuses it, or a component fails.
  */
 public final class LastingNode {
 
-    /** Who is removed again and again comes back less and less often. */
+    /** The initial backoff for a node that is removed repeatedly. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
-    /** A life of this length and more says that all was well meanwhile. */
+    /** A run of at least this length resets the backoff. */
     private static final Duration LASTING = Duration.ofMinutes(1);
 
     private static final Duration LOOKS_FOR_ITS_CLUSTER = Duration.ofDays(1);
@@ -49,21 +49,21 @@ public final class LastingNode {
     }
 
     /**
-     * As {@link Node#start}, whose exceptions it throws when the first start fails.
+     * Like {@link Node#start}, whose exceptions it throws if the first start fails.
      *
-     * @param served told {@link Node#readyLine} each time that the node has come back
+     * @param served receives {@link Node#readyLine} after each restart
      */
     public static LastingNode start(
             NodeSettings settings, BrokerSettings broker, Config effective, Consumer<String> served) {
         LastingNode lasting = new LastingNode(broker, effective, served);
         Node first = Node.start(settings, broker, effective);
         lasting.node = first;
-        // keeps the process alive between two lives of the node
+        // a non-daemon thread keeps the process alive while the node restarts
         new Thread(() -> lasting.live(first), "node").start();
         return lasting;
     }
 
-    /** Null between two lives. */
+    /** Null while the node restarts. */
     @Nullable
     Node node() {
         return node;
@@ -75,12 +75,15 @@ public final class LastingNode {
         return now == null ? "" : now.readyLine(sinceStart);
     }
 
-    /** Completes when it has ended by itself and does not come back, with why: a sentence for a person. */
+    /** Completes with an error message when the node has ended by itself and will not restart. */
     public CompletionStage<String> ended() {
         return ended;
     }
 
-    /** Stops it and waits for that. What is only about to come back needs no stop: it survives a crash at any point. */
+    /**
+     * Stops the node and waits. A node that is still restarting needs no stop, because it survives a crash at any
+     * point.
+     */
     public void stop() {
         stopping.countDown();
         Node now = node;
@@ -118,7 +121,7 @@ public final class LastingNode {
         }
     }
 
-    /** Null when it was stopped meanwhile, or never will. */
+    /** Restarts the node. Returns null if it was stopped meanwhile or cannot restart. */
     private @Nullable Node comeBack(NodeSettings settings) throws InterruptedException {
         NodeSettings patient = settings.withJoinTimeout(LOOKS_FOR_ITS_CLUSTER);
         while (!stopping.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {

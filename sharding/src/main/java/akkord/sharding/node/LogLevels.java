@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies {@code akkord.log-level}, unless the operator brings a logging configuration of his own. */
+/** Applies {@code akkord.log-level}, unless the operator supplies a logging configuration. */
 public final class LogLevels {
 
     private LogLevels() {}
@@ -29,16 +29,19 @@ public final class LogLevels {
         if (System.getProperty("logback.configurationFile") != null) return;
         Level wanted = Level.toLevel(level);
         set("akkord", wanted);
-        // the story is told at info: a quieter node tells none
+        // cluster events are logged at info, so a higher level hides them
         set("akkord.cluster", wanted);
-        // at debug also what the libraries say
+        // at debug and trace, also show the libraries' info messages
         boolean curious = !wanted.isGreaterOrEqual(Level.INFO);
         set(
                 Logger.ROOT_LOGGER_NAME,
                 curious ? Level.INFO : wanted.isGreaterOrEqual(Level.ERROR) ? Level.ERROR : Level.WARN);
     }
 
-    /** Another thread may be starting the logging, under this lock: until then loggers are stand-ins without a level. */
+    /**
+     * Takes the lock under which another thread may be initializing SLF4J. Until that is done, loggers are substitutes
+     * without a level.
+     */
     @SuppressWarnings("LockOnNonEnclosingClassLiteral") // it is SLF4J's lock that must be waited for
     private static void set(String name, Level level) {
         synchronized (LoggerFactory.class) {

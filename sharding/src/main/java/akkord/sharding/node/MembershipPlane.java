@@ -38,7 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** This node among the others: how it joins them, votes with them, watches them and leaves them. */
+/** This node's cluster membership: joining, voting in the journal, failure detection and leaving. */
 final class MembershipPlane {
 
     private final ActorSystem<?> system;
@@ -50,7 +50,7 @@ final class MembershipPlane {
     private final NodesFile nodesFile;
     private final ForgottenVotes forgotten = new ForgottenVotes();
     private final ActorRef<AddressWatch.Command> addressWatch;
-    /** Whether there is a journal that others could work with. */
+    /** Whether other nodes may join, which requires that the cluster's journal exists. */
     private volatile boolean takesIn;
 
     private volatile @Nullable ActorRef<FailureReporter.Command> failureReporter;
@@ -78,12 +78,14 @@ final class MembershipPlane {
                 Props.empty());
     }
 
-    /** @param disconnect told each IP address that another node has left */
+    /** @param disconnect called with each IP address that another node has left */
     void whenAddressIsLeft(Consumer<InetAddress> disconnect) {
         addressWatch.tell(new AddressWatch.Subscribe(disconnect));
     }
 
-    /** Completes when this node is a member, with whether it has formed the cluster; fails with a sentence. */
+    /**
+     * Completes when this node is a member, with whether it formed the cluster. Fails like {@link ClusterJoin#join}.
+     */
     CompletionStage<Boolean> join(DataFolder data, Clock clock) {
         system.systemActorOf(MembershipWatch.create(events.seenByAll()), "membership-watch", Props.empty());
         EventExchange.start(system, events);
@@ -107,8 +109,8 @@ final class MembershipPlane {
     }
 
     /**
-     * Completes when the journal serves. It starts beside the joining where nobody else can vote, and after it
-     * otherwise, since it meets the others at the addresses of the cluster's members.
+     * Completes when the journal is ready. A sole voter starts it in parallel with the join. Otherwise it starts after
+     * the join, because it finds its peers among the cluster's members.
      */
     CompletionStage<?> startJournal(CompletionStage<Boolean> joined, ControlPlane control) {
         boolean atOnce = plan.formation() instanceof Formation.AtOnce;
@@ -118,7 +120,7 @@ final class MembershipPlane {
                         formed -> startJournal(formed ? plan.journal() : addedTo(plan.journal()), control));
     }
 
-    /** Who has joined others has no journal to begin: theirs runs. */
+    /** A node that joined an existing cluster does not bootstrap a journal, so it starts without initial voters. */
     private static @Nullable JournalStart addedTo(@Nullable JournalStart journal) {
         return journal == null ? null : new JournalStart(journal.folder(), Set.of(), journal.isNew());
     }
@@ -149,7 +151,11 @@ final class MembershipPlane {
         if (told != null) told.tell(FailureReporter.News.IMAGE_CHANGED);
     }
 
-    /** From now on this node tells of others that are gone, and hands over before it stops. @param self as registered */
+    /**
+     * Starts failure reporting, and registers the handover for the node's stop.
+     *
+     * @param self this node as registered
+     */
     void takePart(NodeImage self, ControlPlane control, PartitionPlane partitions) {
         ReplicatedJournal journal = ReplicatedJournal.get(system);
         FailoverSettings failover = FailoverSettings.from(effective.getConfig("akkord.failover"));
@@ -171,7 +177,7 @@ final class MembershipPlane {
         HandOver ofThisNode = new HandOver(system, self, control.link(), cache, settings.bounds());
         NodeStop.at(system, Step.HAND_OVER, "hand-over", () -> {
             started.tell(FailureReporter.News.STOPPING);
-            // a node that was removed has nothing left that it could hand over, and nobody to hand it to
+            // a removed node has no leadership left to hand over, and no cluster to hand it to
             return wasRemoved() ? CompletableFuture.completedFuture(Done.getInstance()) : ofThisNode.run();
         });
         NodeStop.at(
@@ -181,7 +187,7 @@ final class MembershipPlane {
                 () -> wasRemoved() ? CompletableFuture.completedFuture(Done.getInstance()) : ofThisNode.giveUpVote());
     }
 
-    /** Without waiting for others to agree: to them, or to nobody, this node is down. */
+    /** Downs this node without waiting for the others to agree. */
     static void leaveAtOnce(ActorSystem<?> system) {
         Cluster cluster = Cluster.get(system);
         cluster.manager().tell(new Down(cluster.selfMember().address()));

@@ -38,7 +38,7 @@ public final class Node {
         return start(settings, broker, effective, Clock.systemUTC());
     }
 
-    /** The same. @param clock what this node takes for the time: of records, of events, and when it joins others */
+    /** Starts a node with the given clock, which it uses for records, events and the skew check when joining. */
     public static Node start(NodeSettings settings, BrokerSettings broker, Config effective, Clock clock) {
         return NodeStart.run(settings, broker, effective, clock);
     }
@@ -88,7 +88,7 @@ public final class Node {
         return system.getWhenTerminated().thenApply(done -> null);
     }
 
-    /** Whether it has ended because the cluster could not reach it for too long, or it has left a cluster that did not work. */
+    /** Whether the node was downed: it was unreachable for too long, or it left a cluster that did not work. */
     boolean wasRemoved() {
         return CoordinatedShutdown.get(system)
                 .getShutdownReason()
@@ -96,12 +96,12 @@ public final class Node {
                 .isPresent();
     }
 
-    /** For tests: as the cluster does that cannot reach it. */
+    /** For tests: downs the node as if it had been unreachable. */
     void remove() {
         MembershipPlane.leaveAtOnce(system);
     }
 
-    /** What it was started with, and the ports it had. */
+    /** The node's settings, with the ports actually bound. */
     NodeSettings settings() {
         return settings.withPorts(addresses.kafkaPort(), addresses.grpcPort(), addresses.clusterPort());
     }

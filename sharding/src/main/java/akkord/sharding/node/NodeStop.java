@@ -13,16 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The order in which a node stops. Each part adds its task when it has been started, so that a start that
- * fails half-way stops what there is.
+ * The order in which a node stops. Each component adds its task once it has started, so that a failed start stops only
+ * the started components.
  */
 final class NodeStop {
 
     /** The steps, in their order, as phases of Akka's CoordinatedShutdown. */
     enum Step {
-        /** Others lead this node's partitions and the journal. */
+        /** Other nodes take over the leadership of this node's partitions and of the journal. */
         HAND_OVER(CoordinatedShutdown.PhaseBeforeServiceUnbind()),
-        /** Health says that the node does not serve; no new connections. */
+        /** The health check reports not serving, and the ports accept no new connections. */
         CLOSE_DOORS(CoordinatedShutdown.PhaseServiceUnbind()),
         /** Requests in flight are answered. */
         DRAIN_DOORS(CoordinatedShutdown.PhaseServiceRequestsDone()),
@@ -30,7 +30,7 @@ final class NodeStop {
         CLOSE_PARTITIONS(CoordinatedShutdown.PhaseServiceStop()),
         /** The controller here stops; another node may begin to lead the journal. */
         STOP_CONTROLLER(CoordinatedShutdown.PhaseBeforeClusterShutdown()),
-        /** The others know that this node leaves, and can still reach it. */
+        /** The other nodes know that this node is leaving, and can still reach it. */
         GIVE_UP_VOTE(CoordinatedShutdown.PhaseClusterExiting()),
         /** After the node has left the cluster. */
         STOP_JOURNAL(CoordinatedShutdown.PhaseBeforeActorSystemTerminate());
@@ -41,7 +41,7 @@ final class NodeStop {
             this.phase = phase;
         }
 
-        /** Akka's name. */
+        /** The name of Akka's phase. */
         String phase() {
             return phase;
         }
@@ -51,7 +51,7 @@ final class NodeStop {
 
     private NodeStop() {}
 
-    /** Does {@code task} in that step; a failure of it is logged and stops nothing else from stopping. */
+    /** Adds a task to a step. A failure is logged and does not hold up the shutdown. */
     static void at(ActorSystem<?> system, Step step, String name, Supplier<CompletionStage<?>> task) {
         CoordinatedShutdown.get(system).addTask(step.phase, name, () -> {
             LOG.debug("stopping: {}", name);
@@ -74,7 +74,7 @@ final class NodeStop {
     static void run(ActorSystem<?> system) {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
         try {
-            // beyond the time of all phases something hangs, and the process had better end
+            // after the total timeout of all phases something hangs, so stop waiting
             shutdown.runAll(CoordinatedShutdown.jvmExitReason())
                     .toCompletableFuture()
                     .get(shutdown.totalTimeout().toMillis(), TimeUnit.MILLISECONDS);

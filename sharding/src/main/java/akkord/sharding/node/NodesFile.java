@@ -10,7 +10,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the data folder's list of nodes as the image has them. One caller at a time. */
+/** Keeps the list of nodes in the data folder in sync with the metadata image. One caller at a time. */
 final class NodesFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodesFile.class);

@@ -36,7 +36,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The partition replicas of this node: their entity type, who keeps them as the metadata says, and their end. */
+/**
+ * The partition replicas of this node: their entity type, their reconciliation with the metadata, and their shutdown.
+ */
 final class PartitionPlane {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionPlane.class);
@@ -88,7 +90,9 @@ final class PartitionPlane {
         return new PartitionPlane(settings, context, reconciliation, compactor);
     }
 
-    /** The id has the topic's id; its log is kept under the topic's name, which the metadata knows. */
+    /**
+     * Looks up the topic's name in the metadata: the replica id has only the topic id, but the log is stored by name.
+     */
     private static Behavior<PartitionCommand> replica(
             PartitionContext context, MetadataCache cache, ReplicaId replica) {
         return cache.image()
@@ -97,7 +101,10 @@ final class PartitionPlane {
                 .orElseGet(() -> ofDeletedTopic(replica));
     }
 
-    /** There is no replica to close: who waits for that to make the topic anew must hear of it all the same. */
+    /**
+     * A stand-in for the replica of a deleted topic. It still confirms a Close, which a recreation of the topic waits
+     * for.
+     */
     static Behavior<PartitionCommand> ofDeletedTopic(ReplicaId replica) {
         return Behaviors.receiveMessage(command -> {
             LOG.debug("a message for {} came after its topic was deleted", replica.entityId());

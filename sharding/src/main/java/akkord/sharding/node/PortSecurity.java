@@ -35,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the ports of a starting node ask of connections: settled before any of them is open. */
+/** Determines the security of a starting node's ports before any of them is opened. */
 final class PortSecurity {
 
     private static final Logger LOG = LoggerFactory.getLogger(PortSecurity.class);
@@ -82,7 +82,10 @@ final class PortSecurity {
         }
     }
 
-    /** Whoever is let in at the cluster port may do everything, so it is never more open than the doors on its host. */
+    /**
+     * Generates a random secret for a single secured node. The cluster port grants full access, so it must never be
+     * more open than the client ports.
+     */
     private static Optional<String> drawnSecret(BrokerSettings broker, boolean isAlone) {
         DeclaredListeners declared = new DeclaredListeners(broker::text);
         boolean isOpen = declared.protocol(declared.interBroker()) == SecurityProtocol.PLAINTEXT
@@ -97,7 +100,7 @@ final class PortSecurity {
         return Optional.of(Nonces.next());
     }
 
-    /** A sentence for the ports that other machines can reach without showing who they are; empty if there is none. */
+    /** A warning about the ports that other machines can reach without authentication; empty if there are none. */
     static Optional<String> warning(NodeSecurity security, KafkaListeners listeners, Addresses addresses) {
         List<String> open = new ArrayList<>();
         for (ListenerPort port : listeners.ports())

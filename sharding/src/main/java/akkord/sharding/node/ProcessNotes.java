@@ -12,7 +12,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Notes in the data folder when this process begins to answer for records, and that it has ended well. */
+/**
+ * Maintains {@link LastProcess} in the data folder: when this process starts serving, loses records, and stops cleanly.
+ */
 final class ProcessNotes implements LostRecords {
 
     private final Path folder;
@@ -26,9 +28,12 @@ final class ProcessNotes implements LostRecords {
     private final Map<TopicPartition, Long> unrecorded = new HashMap<>();
 
     private long losses;
-    /** Not even the controller's word makes up for it. */
+    /**
+     * Whether a record folder was unusable. Unlike a lost log, this is not cleared when the controller records the
+     * loss.
+     */
     private boolean folderWasAway;
-    /** What this process has registered with. */
+    /** The records id that this process registered with. */
     private String recordsId = "";
 
     private volatile @Nullable LastProcess current;
@@ -40,14 +45,14 @@ final class ProcessNotes implements LostRecords {
         this.incarnation = Incarnation.next(former == null ? null : former.incarnation(), clock.millis());
     }
 
-    /** What {@link akkord.protocol.metadata.NodeImage#incarnation} of this process is. */
+    /** This process's {@link akkord.protocol.metadata.NodeImage#incarnation}. */
     String incarnation() {
         return incarnation;
     }
 
     /**
-     * What {@link akkord.protocol.metadata.NodeImage#recordsId} of this process is: that of the one before it, if all
-     * that it acknowledged is still there, else a new one.
+     * Notes the start and returns this process's {@link akkord.protocol.metadata.NodeImage#recordsId}: that of the
+     * previous process if all its acknowledged records survived, otherwise a new one.
      */
     synchronized String begin() {
         boolean kept = former != null && former.keptItsRecords();
@@ -60,21 +65,23 @@ final class ProcessNotes implements LostRecords {
         return recordsId;
     }
 
-    /** Whether it is still to be noted that nothing acknowledged, by whichever process, waits in the page cache. */
+    /**
+     * Whether {@link #isOnDisk} is still due: records acknowledged by an earlier process may be only in the page cache.
+     */
     boolean awaitsDisk() {
         LastProcess now = current;
         return fromDisk && now != null && !now.fromDisk();
     }
 
-    /** Every log was forced once: from here on a loss of power takes nothing that was acknowledged. */
+    /** Notes that every log has been flushed once, so that a power loss can no longer lose acknowledged records. */
     synchronized void isOnDisk() {
         LastProcess now = current;
         if (now != null && fromDisk) write(now.withAllOnDisk());
     }
 
     /**
-     * A folder with logs is not there: whatever it holds when it comes back, others may have counted on more, and it may be torn. So
-     * the next process here takes all its logs for such that a loss of power has spoilt.
+     * Notes that a folder with logs is unusable. When it returns it may lack records or have torn writes, so the next
+     * process treats all logs as after a power loss.
      */
     synchronized void mayLackRecords() {
         folderWasAway = true;
@@ -82,7 +89,7 @@ final class ProcessNotes implements LostRecords {
         if (now != null) write(now.withFolderAway(TopicId.random().toString()));
     }
 
-    /** Every log is open: whatever a power loss had left of them is mended. */
+    /** Notes that every log is open, and so recovered from any power loss. */
     synchronized void logsAreWhole() {
         LastProcess now = current;
         if (now != null && !folderWasAway && !now.logsWhole()) write(now.withLogsWhole());
@@ -107,13 +114,13 @@ final class ProcessNotes implements LostRecords {
         if (unrecorded.remove(partition) != null) settled();
     }
 
-    /** Once the controller knows of all, whoever starts here next has what this process is registered to have. */
+    /** Restores the registered records id for the next process once the controller has recorded all losses. */
     private void settled() {
         LastProcess now = current;
         if (unrecorded.isEmpty() && now != null && !folderWasAway) write(now.withRecordsId(recordsId));
     }
 
-    /** Everything is flushed and closed. Nothing was noted if it never began. */
+    /** Notes a clean stop. Does nothing if {@link #begin} was never called. */
     synchronized void endedWell() {
         LastProcess ending = current;
         if (ending != null) write(ending.ended());

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the partitions of this node need of other nodes: their leaders' records, and the controller's ear. */
+/** Connects this node's partitions to other nodes: fetching from leaders, and sending requests to the controller. */
 final class ReplicaPlane implements ControllerAccess {
 
     private final KafkaReplicaFetchers fetchers;
@@ -61,7 +61,10 @@ final class ReplicaPlane implements ControllerAccess {
         fetchers.imageChanged();
     }
 
-    /** Partitions are made before there is a way to the controller, and lead only after it was heard. */
+    /**
+     * Sets the controller link. Partitions are created before it exists, and lead only after the controller has
+     * responded.
+     */
     void connect(ControllerAccess access) {
         controller = access;
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** The keepers of share-partitions that run on this node, and the way to all of them. */
+/** The share-partition entities on this node, and access to those on all nodes. */
 final class SharePlane {
 
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
@@ -80,7 +80,7 @@ final class SharePlane {
         return letters.thenCompose(written -> written.copy(key, some));
     }
 
-    /** Who writes them: until it is known they wait. */
+    /** Sets the writer of dead letters. Until it is available, dead letters wait. */
     void deadLetters(CompletionStage<DeadLetters> who) {
         who.thenAccept(letters::complete);
     }

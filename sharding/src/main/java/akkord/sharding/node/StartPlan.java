@@ -14,12 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node becomes part of a cluster, from what it was told and what its data folder holds; settled before
- * anything is started.
+ * How a node becomes part of a cluster, derived from its settings and its data folder before anything is started.
  *
- * @param others nodes to ask for the cluster
- * @param journal null when this node keeps no part of the replicated journal
- * @param votesAnew whether this node does not know how it has voted in that journal, if it has
+ * @param others the nodes to contact
+ * @param journal null if this node has no replica of the journal
+ * @param votesAnew whether this node has no record of its earlier votes in the journal, if there were any
  */
 record StartPlan(
         List<HostPort> others,
@@ -37,12 +36,12 @@ record StartPlan(
     private static final String JOURNAL_PLUGIN = "akkord.journal";
 
     /**
-     * @param voters a new journal begins with; none when this node is to be added to one that runs
-     * @param isNew nothing is kept there yet
+     * @param voters the initial voters of a new journal; empty if this node will be added to a running one
+     * @param isNew whether the folder is still empty
      */
     record JournalStart(Path folder, Set<Integer> voters, boolean isNew) {
 
-        /** Unless there turns out to be a cluster that has one. */
+        /** Whether this node bootstraps the journal, unless it finds a cluster that has one. */
         boolean isBegunHere() {
             return isNew && !voters.isEmpty();
         }
@@ -57,8 +56,8 @@ record StartPlan(
     }
 
     /**
-     * @param clusterId of the data folder
-     * @throws StartFailedException the folder has lost its journal, or this node can neither join nor form a cluster
+     * @param clusterId the cluster id in the data folder
+     * @throws StartFailedException if the folder has lost its journal, or this node can neither join nor form a cluster
      */
     static StartPlan of(
             NodeSettings settings, Config effective, @Nullable String clusterId, RememberedNodes remembered) {
@@ -84,7 +83,9 @@ record StartPlan(
         }
     }
 
-    /** Its vote would stay and its journal would not run: as if it were dead, for every majority that is needed. */
+    /**
+     * Refuses a voter without the controller role: it would keep its vote but not run the journal, like a dead voter.
+     */
     private static void refuseIfVotes(NodeSettings settings) {
         Path folder = settings.dataFolder().resolve(JOURNAL_FOLDER);
         try {
@@ -103,7 +104,7 @@ record StartPlan(
 
     private static StartPlan withJournal(
             NodeSettings settings, @Nullable String clusterId, List<HostPort> others, Path folder) throws IOException {
-        // a node with a journal it cannot read has nothing to join for
+        // check the journal first: a node that cannot read it must not join
         JournalFolder.heal(folder);
         if (JournalFolder.isEmpty(folder)) {
             refuseIfLost(settings, clusterId, others);
@@ -121,7 +122,7 @@ record StartPlan(
                     voters.contains(settings.nodeId()) ? new Formation.ByMajority(voters) : new Formation.Never(),
                     new JournalStart(folder, Set.of(), false));
         boolean isSole = voters.contains(settings.nodeId()) || others.isEmpty();
-        // one that was in a cluster is what is left of it, whomever it was told to join when there were others
+        // a sole voter that was in a cluster is all that is left of it, whatever its join list says
         if (isSole && (settings.join().isEmpty() || isNamedFirst(settings) || clusterId != null))
             return forming(settings, others, folder, false);
         return new StartPlan(
@@ -132,7 +133,7 @@ record StartPlan(
         return new StartPlan(others, alone(others), new JournalStart(folder, Set.of(settings.nodeId()), isNew));
     }
 
-    /** All nodes of a new cluster may be told the same list: the first in it forms the cluster. */
+    /** All nodes of a new cluster may have the same join list; the first in it forms the cluster. */
     private static boolean isNamedFirst(NodeSettings settings) {
         return !settings.join().isEmpty() && settings.join().get(0).equals(self(settings));
     }
@@ -146,8 +147,8 @@ record StartPlan(
     }
 
     /**
-     * A new journal in a folder that has been in a cluster would be a new cluster, which knows nothing of the
-     * records here; unless there are others to copy it from.
+     * Refuses a used data folder without a journal, unless other nodes can supply it. A new journal would start a new
+     * cluster that knows nothing of the records here.
      */
     private static void refuseIfLost(NodeSettings settings, @Nullable String clusterId, List<HostPort> others) {
         if (clusterId == null || !others.isEmpty()) return;

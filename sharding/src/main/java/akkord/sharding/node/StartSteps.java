@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for the steps of one start, none of which must hang: each has a time, and all end when the node stops meanwhile. */
+/** Waits for the steps of a start. Each step has a timeout, and fails early if the node stops meanwhile. */
 final class StartSteps {
 
     private static final int OPENING_REPORT_SECONDS = 5;
@@ -19,19 +19,19 @@ final class StartSteps {
 
     private final Duration stepTimeout;
 
-    /** Fails when the node stops before it serves: nothing that is waited for comes any more then. */
+    /** Fails if the node stops during the start, because the awaited steps then never complete. */
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     StartSteps(Duration stepTimeout) {
         this.stepTimeout = stepTimeout;
     }
 
-    /** Whoever waits hears why. */
+    /** Fails the awaited steps with this cause. */
     void stop(RuntimeException why) {
         stopped.completeExceptionally(why);
     }
 
-    /** Bounded by the joining itself. */
+    /** Has no timeout, because the join has its own. */
     void awaitJoined(CompletionStage<Boolean> joined) {
         try {
             joined.toCompletableFuture().get();
@@ -43,7 +43,7 @@ final class StartSteps {
         }
     }
 
-    /** However long it takes: after a crash every partition looks at what it wrote last. */
+    /** Has no timeout, because after a crash every partition must recover the tail of its log. */
     int awaitOpen(CompletionStage<Integer> open) {
         CompletableFuture<Integer> future = unlessStopped(open);
         while (true) {
@@ -80,7 +80,7 @@ final class StartSteps {
         }
     }
 
-    /** What went wrong, without the layers that futures put around it. */
+    /** The failure's message, without the wrapper exceptions of futures. */
     static String reason(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof ExecutionException || cause instanceof CompletionException)

@@ -17,17 +17,21 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finishes, once all replicas of this node are open, the deletions that it has missed or not come to the end of. */
+/** Completes the log deletions that this node missed or did not finish. Runs once all its replicas are open. */
 final class StrayLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrayLogs.class);
 
-    /** What fits one message among nodes. */
+    /** Keeps a message between nodes below the size limit. */
     private static final int ASKED_AT_ONCE = 1_000;
 
     private StrayLogs() {}
 
-    /** Blocks. @param image by which the replicas were opened */
+    /**
+     * Blocks.
+     *
+     * @param image the metadata with which the replicas were opened
+     */
     static void clear(NodeLogs logs, int nodeId, MetadataImage image, ControllerAccess controller) {
         try {
             logs.forgetAbsent();

@@ -34,15 +34,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The coordinators of transactional ids that run on this node, and the way to all of them. Of it only who writes markers for others is
- * started with the node: the first question does the rest, or a moment that is late enough not to be felt.
+ * The transaction coordinators on this node, and access to those on all nodes. Only the marker writer starts with the
+ * node; the rest starts on the first request, or shortly after the node has started.
  */
 final class TransactionPlane {
 
     private static final String LEFT_OPEN_MILLIS = "transaction.abort.timed.out.transaction.cleanup.interval.ms";
     private static final String SWEEP_MILLIS = "transaction.remove.expired.transaction.cleanup.interval.ms";
 
-    /** Long enough for the journal to come back, which has mostly lost its leader, and for shards to see that the coordinator ended. */
+    /**
+     * The delay before a failed coordinator is woken: long enough for the journal to elect a leader (the usual cause),
+     * and for the shard to notice that the coordinator has stopped.
+     */
     private static final Duration AFTER_A_FAILURE = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionPlane.class);
@@ -54,10 +57,10 @@ final class TransactionPlane {
     private final MarkerWriter markers;
     private final FirstUse regions = new FirstUse(this::startRegions);
     private final TransactionLink link;
-    /** Transactions must not time out because somebody sets the machine's clock. */
+    /** A steady clock, so that transactions do not time out when the machine's clock is set. */
     private final LongSupplier clock = SteadyTime::millis;
 
-    /** What coordinators need of their node. */
+    /** The coordinators' dependencies on their node. */
     record Inside(
             int nodeId,
             LocalPartitions partitions,
@@ -84,7 +87,9 @@ final class TransactionPlane {
         return link;
     }
 
-    /** Other nodes need this one's regions, too: who is the oldest of the cluster says where coordinators run. */
+    /**
+     * Starts the regions even without a request, because other nodes need them: the oldest node allocates all shards.
+     */
     void startSoon(BooleanSupplier portsOpen) {
         RegionStart.schedule(system, config.getDuration("start-after"), portsOpen, () -> regions.begin()
                 .exceptionally(failure -> {
@@ -126,7 +131,7 @@ final class TransactionPlane {
                         this::nodeLost),
                 "transaction-watch",
                 Props.empty());
-        // again and again: while the journal is away none can
+        // repeated, because no directory can start while the journal is unavailable
         system.scheduler()
                 .scheduleWithFixedDelay(
                         Duration.ZERO,
@@ -143,7 +148,7 @@ final class TransactionPlane {
         system.scheduler().scheduleOnce(AFTER_A_FAILURE, () -> wake(transactionalId), system.executionContext());
     }
 
-    /** What was coordinated there and is open goes on elsewhere, though nobody asks. */
+    /** Wakes the coordinators, so that the lost node's open transactions resume elsewhere without a client request. */
     private void nodeLost() {
         link.nodeLost();
         link.wakeDue(clock.getAsLong());

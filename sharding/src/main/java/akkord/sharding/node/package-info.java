@@ -1,6 +1,6 @@
 /**
- * The node: starts every part in the right order, as much at once as can be, plugs them into each other, and
- * stops them in the reverse order. The only package of this module that knows the log and the journal.
+ * The node: starts all components in order, in parallel where possible, wires them together, and stops them in reverse
+ * order. The only package of this module that depends on the log and the journal.
  */
 @NullMarked
 package akkord.sharding.node;

@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Compares what the metadata says this node holds with what its replicas were told, and yields the
- * difference as actions. A replica's files are deleted when its topic's id is gone from the metadata, or when a later
- * decision than the one that gave it to this node has given the partition to others.
+ * Compares this node's replicas in the metadata with the assignments already sent, and returns the difference as
+ * actions. A replica's files are deleted when its topic id is gone from the metadata, or when a later partition epoch
+ * has moved the partition to other nodes.
  */
 final class Reconciler {
 
@@ -40,16 +40,18 @@ final class Reconciler {
     private final int openingMax;
     private final int minInSync;
     private final Map<ReplicaId, Assign> told = new HashMap<>();
-    /** Not told yet: no slot is free, or the folder is not. */
+    /** Assignments not sent yet, because no slot is free or the folder is still in use. */
     private final Map<ReplicaId, Assign> waiting = new LinkedHashMap<>();
-    /** Those of {@link #told} that hold a slot until they are open. */
+    /** The replicas in {@link #sent} that hold a slot until they are open. */
     private final Set<ReplicaId> opening = new HashSet<>();
-    /** A folder is named after topic and number: its next replica waits until the former has let go. */
+    /**
+     * Replicas that are closing. A folder is named by topic and partition, so a new replica must wait for the old one.
+     */
     private final Map<TopicPartition, Action.CloseReplica> closing = new HashMap<>();
 
     /**
      * @param openingMax how many replicas may be opening at a time; the others wait
-     * @param minInSync {@code min.insync.replicas} of this node's file
+     * @param minInSync {@code min.insync.replicas} from this node's config file
      */
     Reconciler(int nodeId, int openingMax, int minInSync) {
         this.minInSync = minInSync;
@@ -58,8 +60,8 @@ final class Reconciler {
     }
 
     /**
-     * What must happen for the replicas to be as {@code image} says; repeated calls yield only what is new. What
-     * finds no free slot comes later, from {@link #opened}. News for a replica that was told takes no slot.
+     * The actions that bring the replicas in line with {@code image}; repeated calls return only new ones. Assignments
+     * without a free slot are returned later by {@link #opened}. An update of an assigned replica needs no slot.
      */
     List<Action> reconcile(MetadataImage image) {
         Map<ReplicaId, Assign> wanted = wanted(image);
@@ -75,7 +77,7 @@ final class Reconciler {
         return actions;
     }
 
-    /** Those that are {@code open} give their slots to those that wait. */
+    /** Passes the slots of the replicas that are {@code open} on to waiting ones. */
     List<Action> opened(Predicate<TopicPartition> open) {
         opening.removeIf(replica -> {
             Assign assign = told.get(replica);
@@ -86,7 +88,7 @@ final class Reconciler {
         return actions;
     }
 
-    /** What was told and is neither {@code open} nor closed: its message may be lost and has to be repeated. */
+    /** The actions to resend: unconfirmed assignments and closes, whose messages may have been lost. */
     List<Action> repeat(Predicate<TopicPartition> open) {
         List<Action> actions = new ArrayList<>(closing.values());
         told.forEach((replica, assign) -> {
@@ -95,12 +97,12 @@ final class Reconciler {
         return actions;
     }
 
-    /** The replica has closed; whoever waits for its folder is next at the following {@link #reconcile}. */
+    /** Notes that a replica has closed. The next {@link #reconcile} assigns a replica that waits for its folder. */
     void closed(ReplicaId replica) {
         closing.values().removeIf(close -> close.replica().equals(replica));
     }
 
-    /** Whether there are replicas that have yet to open, as far as {@link #opened} has heard. */
+    /** Whether any replica has yet to open, as of the last {@link #opened}. */
     boolean isOpening() {
         return !waiting.isEmpty() || !opening.isEmpty();
     }
@@ -159,8 +161,8 @@ final class Reconciler {
     }
 
     /**
-     * Goes with the decisions on partitions: a leader that heard of a lower one before it hears of its successor would
-     * commit what that one lacks.
+     * The setting travels with each assignment. A leader that applied a lower value before it learned of its successor
+     * could commit records that the successor lacks.
      */
     private String minInSync(MetadataImage image) {
         Map<String, String> ofAll = image.nodeConfig().getOrDefault(LiveSettings.ALL_NODES, Map.of());

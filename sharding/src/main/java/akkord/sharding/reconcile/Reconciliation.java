@@ -20,20 +20,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Carries out what the {@link Reconciler} finds, through the shard region. What was told and is not open
- * after a while is told again: a message to a shard without a home may have been dropped.
+ * Executes the {@link Reconciler}'s actions through the shard region. An assignment is resent if the replica is not
+ * open after a while, because a message to an unallocated shard may be dropped.
  */
 public final class Reconciliation {
 
-    /** What the actor understands. */
+    /** The actor's messages. */
     public sealed interface Command {}
 
     /** The metadata has changed. */
     public record ImageChanged(MetadataImage image) implements Command {}
 
     /**
-     * Completes {@code open} with the number of replicas once each that {@code version} of the metadata, or a
-     * later one, gives this node is open, or offline with a reason.
+     * Completes {@code open} with the number of this node's replicas once all of them are open or offline, in metadata
+     * of at least {@code version}.
      */
     public record AwaitOpen(long version, CompletableFuture<Integer> open) implements Command {}
 
@@ -54,7 +54,7 @@ public final class Reconciliation {
         CHECK_OPEN
     }
 
-    /** Only while somebody waits for the replicas to open. */
+    /** The polling interval while an {@link AwaitOpen} is pending. */
     private static final Duration CHECK_OPEN_INTERVAL = Duration.ofMillis(10);
 
     private final ActorContext<Command> context;
@@ -78,8 +78,8 @@ public final class Reconciliation {
 
     /**
      * @param openingMax how many replicas may be opening at a time
-     * @param minInSync {@code min.insync.replicas} of this node's file
-     * @param repeatInterval how long a replica may take to open or close before it is told again
+     * @param minInSync {@code min.insync.replicas} from this node's config file
+     * @param repeatInterval how long a replica may take to open or close before the command is resent
      */
     public static Behavior<Command> create(
             int nodeId,
@@ -150,7 +150,7 @@ public final class Reconciliation {
         }
     }
 
-    /** Once, not with each repetition. */
+    /** Logs the warning once, not on each resend. */
     private void sayThatFilesStay(Action.CloseReplica close) {
         if (close.deleteFiles() || repeating) return;
         context.getLog()
@@ -158,8 +158,8 @@ public final class Reconciliation {
     }
 
     /**
-     * Directly, too: while the places of shards are being found out the region may drop what it is given. A leader that misses
-     * a decision has all that it proposes refused, and nobody would repeat it to a replica that is open.
+     * Also sends the assignment directly, because the region may drop messages while shards are being allocated, and
+     * nothing is resent to an open replica. A leader that missed an assignment would have all its proposals refused.
      */
     private void tellIfOpen(ReplicaId replica, PartitionCommand.Assign assign) {
         LocalPartition open = local.find(assign.partition());
@@ -175,7 +175,10 @@ public final class Reconciliation {
         return local.find(partition) != null;
     }
 
-    /** True when nobody has to look again. */
+    /**
+     * Completes the pending {@link AwaitOpen} requests if all replicas are open. Returns false if polling must
+     * continue.
+     */
     private boolean everyReplicaIsOpen() {
         if (awaiting.stream().anyMatch(await -> image.version() < await.version())) return false;
         run(reconciler.opened(this::isOpen));

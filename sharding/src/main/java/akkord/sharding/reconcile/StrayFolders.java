@@ -8,21 +8,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of the folder of a log that no replica of this node has opened. It goes when the cluster knows why it is not
- * needed; what is gone from the metadata by mistake must not be gone from the disk too, so a person decides about the rest.
+ * What to do with a log folder that no replica of this node has opened. It is deleted only if the cluster knows why it
+ * is not needed. The operator decides about the rest, so that a loss of metadata does not also delete the records.
  */
 public enum StrayFolders {
-    /** Its topic was deleted, or the partition was moved to other nodes, while this one was away. */
+    /** Its topic was deleted, or the partition moved to other nodes, while this node was away. */
     GOES,
     /** The cluster does not know its topic, or not the epochs of its records. */
     STAYS,
-    /** This node is to hold it: a replica will open it. */
+    /** The partition is assigned to this node, and a replica will open the folder. */
     IS_NEEDED;
 
     /**
-     * @param topic whose records it holds; null: it does not say
-     * @param lastEpoch of its records, -1 where it does not say
-     * @param deleted topics that the controller knows to have been deleted
+     * @param topic the id of the topic whose records the folder holds; null if unknown
+     * @param lastEpoch the leader epoch of its last records; -1 if unknown
+     * @param deleted the topics that the controller knows to be deleted
      */
     public static StrayFolders of(
             TopicPartition partition,
@@ -38,7 +38,10 @@ public enum StrayFolders {
                 .orElse(STAYS);
     }
 
-    /** Metadata restored from a copy may be of a time before the partition was moved here, and nobody else may hold it. */
+    /**
+     * Keeps a log with a newer epoch than the metadata's. Restored metadata may predate the partition's move here, and
+     * this may be the only copy.
+     */
     private static StrayFolders of(TopicImage topic, int partition, int lastEpoch, int nodeId) {
         if (isReplica(topic, partition, nodeId)) return IS_NEEDED;
         return lastEpoch > topic.partitions().get(partition).leaderEpoch() ? STAYS : GOES;

@@ -1,7 +1,7 @@
 /**
- * Makes the partition replicas of this node what the cluster's metadata says they are: a pure comparison,
- * and the actor that carries out the difference, a bounded number at a time. Knows replicas by their id and
- * folders by their name; opens no log itself.
+ * Reconciles this node's partition replicas with the cluster's metadata: a pure comparison, and the actor that applies
+ * the difference to a bounded number of replicas at a time. Refers to replicas by id and to folders by name; opens no
+ * log itself.
  */
 @NullMarked
 package akkord.sharding.reconcile;

@@ -11,7 +11,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** What goes of a topic that takes more than it may: whole files, the oldest of all partitions first, and no more than need be. */
+/**
+ * Selects what to delete from a topic that exceeds its budget: whole files, oldest first across all partitions, and
+ * never more than the excess.
+ */
 final class OldestFirst {
 
     private OldestFirst() {}
@@ -31,7 +34,7 @@ final class OldestFirst {
         }
     }
 
-    /** In the order of {@code partitions}; nothing where they fit. */
+    /** The deletions, in the order of {@code partitions}; empty if the topic is within its budget. */
     static List<DeleteBelow> of(Collection<StoredPartition> partitions, long budgetBytes) {
         long excess = partitions.stream().mapToLong(StoredPartition::bytes).sum() - budgetBytes;
         List<Rest> all = partitions.stream().map(Rest::new).toList();
@@ -45,7 +48,7 @@ final class OldestFirst {
             excess -= file.bytes();
             next.deletedBelow = file.endOffset();
             if (!next.files.isEmpty()) oldest.add(next);
-            // what comes next there may be older than all the rest; the next round knows
+            // this partition's next, unlisted file may be the oldest of all; leave it to the next round
             else if (next.partition.hasMore()) break;
         }
         List<DeleteBelow> deletions = new ArrayList<>();

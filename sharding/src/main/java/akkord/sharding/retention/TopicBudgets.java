@@ -41,40 +41,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One on each node, under the same name. Now and then it looks which topics with a budget have their partition 0 led here, asks who leads
- * the others what there is, and then tells them what goes. A partition that nobody leads is left out, and so counts as empty: less goes
- * then. It reads files: spawn it where that may take a while.
+ * Enforces the size limit of whole topics. Runs on each node under the same name. Periodically, for each topic with a
+ * budget whose partition 0 this node leads, it collects the partitions' sizes from their leaders and sends them the
+ * offsets to delete up to. A partition without a leader counts as empty, so less is deleted. The actor reads files:
+ * spawn it on a dispatcher that may block.
  */
-public final class TopicBudgets extends AbstractBehavior<Object> {
+public final class TopicBudgets extends AbstractBehavior<TopicBudgets.Command> {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicBudgets.class);
 
     /** Under {@code /system}. */
     public static final String NAME = "topic-budgets";
 
-    /** Of a topic: how many bytes all its partitions may take. */
+    /** The topic setting that limits the total bytes of all its partitions. */
     public static final String SETTING = "akkord.topic.retention.bytes";
 
-    /** What fits a message among nodes. */
+    /** Keeps a message between nodes below the size limit. */
     private static final int PARTITIONS_PER_MESSAGE = 50;
 
     private static final int FILES_MAX = 20;
 
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(10);
 
-    /** Followers that take longer follow later. */
+    /** How long a deletion waits for the followers; slower ones delete later. */
     private static final long DELETED_WITHIN_MILLIS = 30_000;
 
-    /** What this node knows and leads. */
+    /** The local node: its id, partitions and metadata, and the addresses of the other nodes. */
     public record Node(
             int id, LocalPartitions partitions, MetadataCache metadata, IntFunction<Optional<Address>> addresses) {}
 
-    private enum Tick {
-        LOOK
+    sealed interface Command {}
+
+    /** A message from this actor on any node, this one included. It travels unwrapped and is wrapped on arrival. */
+    private record Received(BudgetMessage message) implements Command {}
+
+    private enum Tick implements Command {
+        CHECK
     }
 
-    /** Who has not answered by now does not count. */
-    private record Decide(TopicId topic, int round) {}
+    /** The timeout of a round. Partitions that have not been reported are left out. */
+    private record Decide(TopicId topic, int round) implements Command {}
 
     private record Round(int number, Map<Integer, StoredPartition> answered) {}
 
@@ -82,40 +88,48 @@ public final class TopicBudgets extends AbstractBehavior<Object> {
     private final Map<TopicId, Round> rounds = new HashMap<>();
     private int roundsBegun;
 
-    private TopicBudgets(ActorContext<Object> actor, Node node) {
+    private TopicBudgets(ActorContext<Command> actor, Node node) {
         super(actor);
         this.node = node;
     }
 
-    /** @param interval from one look to the next */
+    /** @param interval the time between checks */
     public static Behavior<BudgetMessage> create(Node node, Duration interval) {
-        Behavior<Object> begin = Behaviors.setup(actor -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Tick.LOOK, interval);
+        Behavior<Command> begin = Behaviors.setup(actor -> Behaviors.withTimers(timers -> {
+            timers.startTimerWithFixedDelay(Tick.CHECK, interval);
             return new TopicBudgets(actor, node);
         }));
-        return Behaviors.supervise(begin)
-                .onFailure(SupervisorStrategy.restart())
-                .narrow();
+        // wraps only BudgetMessages; Commands pass through unchanged
+        return Behaviors.transformMessages(
+                BudgetMessage.class,
+                Behaviors.supervise(begin).onFailure(SupervisorStrategy.restart()),
+                messages -> messages.matchAny(Received::new));
     }
 
     @Override
-    public Receive<Object> createReceive() {
+    public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(Tick.LOOK, this::look)
-                .onMessage(TellStored.class, this::tellStored)
-                .onMessage(Stored.class, this::onStored)
+                .onMessageEquals(Tick.CHECK, this::checkTopics)
+                .onMessage(Received.class, this::onReceived)
                 .onMessage(Decide.class, this::decide)
-                .onMessage(DeleteOldest.class, this::deleteOldest)
                 .build();
     }
 
-    private Behavior<Object> look() {
+    private Behavior<Command> onReceived(Received received) {
+        BudgetMessage message = received.message();
+        if (message instanceof TellStored request) return tellStored(request);
+        if (message instanceof Stored stored) return onStored(stored);
+        if (message instanceof DeleteOldest request) return deleteOldest(request);
+        return Behaviors.unhandled();
+    }
+
+    private Behavior<Command> checkTopics() {
         for (TopicImage topic : node.metadata().image().topics().values())
             if (topic.partitions().get(0).leader() == node.id() && budget(topic) >= 0) begin(topic);
         return this;
     }
 
-    /** -1: none, also where nothing is deleted for its age. */
+    /** The budget in bytes; -1 if the topic has none, or its cleanup policy lacks {@code delete}. */
     private static long budget(TopicImage topic) {
         String text = topic.config().get(SETTING);
         if (text == null) return -1;
@@ -133,7 +147,7 @@ public final class TopicBudgets extends AbstractBehavior<Object> {
                         part -> send(
                                 leader,
                                 new TellStored(
-                                        topic.id(), part, getContext().getSelf().narrow()))));
+                                        topic.id(), part, getContext().getSelf().unsafeUpcast()))));
         getContext().scheduleOnce(ANSWERS_WITHIN, getContext().getSelf(), new Decide(topic.id(), round.number()));
     }
 
@@ -154,14 +168,14 @@ public final class TopicBudgets extends AbstractBehavior<Object> {
     }
 
     private void send(int to, BudgetMessage message) {
-        if (to == node.id()) getContext().getSelf().tell(message);
+        if (to == node.id()) getContext().getSelf().tell(new Received(message));
         else
             node.addresses()
                     .apply(to)
                     .ifPresent(there -> WellKnown.tell(getContext().getSystem(), there, NAME, message));
     }
 
-    private Behavior<Object> tellStored(TellStored ask) {
+    private Behavior<Command> tellStored(TellStored ask) {
         List<StoredPartition> stored = new ArrayList<>();
         for (int number : ask.partitions()) {
             LocalPartition led = led(ask.topic(), number);
@@ -172,7 +186,7 @@ public final class TopicBudgets extends AbstractBehavior<Object> {
         return this;
     }
 
-    /** Null where this node does not lead it, or leads one of another topic under that name. */
+    /** Null if this node does not lead the partition, or the local one belongs to another topic of the same name. */
     private @Nullable LocalPartition led(TopicId topic, int number) {
         String name = node.metadata().image().topicNames().get(topic);
         if (name == null) return null;
@@ -197,7 +211,7 @@ public final class TopicBudgets extends AbstractBehavior<Object> {
     }
 
     /** The last answer ends the round. */
-    private Behavior<Object> onStored(Stored stored) {
+    private Behavior<Command> onStored(Stored stored) {
         Round round = rounds.get(stored.topic());
         TopicImage topic = node.metadata().image().topic(stored.topic()).orElse(null);
         if (round == null || topic == null) return this;
@@ -207,7 +221,7 @@ public final class TopicBudgets extends AbstractBehavior<Object> {
                 : decide(new Decide(stored.topic(), round.number()));
     }
 
-    private Behavior<Object> decide(Decide now) {
+    private Behavior<Command> decide(Decide now) {
         Round round = rounds.get(now.topic());
         if (round == null || round.number() != now.round()) return this;
         rounds.remove(now.topic());
@@ -222,7 +236,7 @@ public final class TopicBudgets extends AbstractBehavior<Object> {
         return this;
     }
 
-    private Behavior<Object> deleteOldest(DeleteOldest delete) {
+    private Behavior<Command> deleteOldest(DeleteOldest delete) {
         for (DeleteBelow one : delete.partitions()) {
             LocalPartition led = led(delete.topic(), one.partition());
             if (led == null) continue;

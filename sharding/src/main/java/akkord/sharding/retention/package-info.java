@@ -1,7 +1,7 @@
 /**
- * Keeps topics within {@code akkord.topic.retention.bytes}, all their partitions together. Who leads partition 0 of a topic asks the
- * others what they have, finds the oldest, and says how far to delete; no node has that task for good. Knows messages, metadata and
- * the partitions of this node; what is kept of a log, and what must stay, is the log's to say.
+ * Keeps the total size of a topic's partitions within {@code akkord.topic.retention.bytes}. The current leader of
+ * partition 0 collects the sizes from the other leaders, finds the oldest files, and sends the offsets to delete up to.
+ * Depends on messages, metadata and the local partitions; the log decides which files may be deleted.
  */
 @NullMarked
 package akkord.sharding.retention;

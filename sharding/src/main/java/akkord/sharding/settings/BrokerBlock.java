@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The block {@code broker}. Kafka's names have dots, which HOCON takes for nesting, and some are the
- * beginning of others; so each layer's block is made flat before layers are laid over each other.
+ * The block {@code broker}. HOCON reads the dots in Kafka's names as nesting, and some names are prefixes of others, so
+ * each layer's block is flattened before the layers are merged.
  */
 final class BrokerBlock {
 
@@ -46,7 +46,7 @@ final class BrokerBlock {
         return isKafkas ? ConfigUtil.joinPath(whole) : ConfigUtil.joinPath(NAME, name);
     }
 
-    /** One sentence for each setting of the flat block that cannot be used whatever the others are, with where it was set. */
+    /** One error message, with its origin, for each setting of the flat block that is invalid on its own. */
     static List<String> problems(Config given) {
         ConfigValue block = given.root().get(NAME);
         if (block == null) return List.of();
@@ -61,7 +61,7 @@ final class BrokerBlock {
         return problems;
     }
 
-    /** An empty block, or the flat one. */
+    /** The flat block, or an empty one if it is not set. */
     static Config of(Config layers) {
         return layers.hasPath(NAME) ? layers.getConfig(NAME) : ConfigFactory.empty();
     }

@@ -19,14 +19,14 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where settings come from, strongest first: flags and -D of the command, -D of the JVM, the operator's
- * file, the fixed settings of a node ({@code akkord-node.conf}), every module's {@code reference.conf}.
+ * The sources of settings, highest precedence first: flags and -D of the command, -D of the JVM, the operator's file,
+ * the fixed settings of a node ({@code akkord-node.conf}), every module's {@code reference.conf}.
  *
- * @param given what the operator set, resolved; only this is checked for unknown keys
+ * @param given the operator's settings, resolved; only these are checked for unknown keys
  * @param effective all layers, resolved
- * @param reference the defaults alone, resolved; they name the known keys and their types
- * @param remarks on what was set and is left out, a sentence each
- * @param folderWithoutLogDirs the data folder that these settings name for 0.1.0, which did not read Kafka's {@code log.dirs}
+ * @param reference the defaults alone, resolved; they define the known keys and their types
+ * @param remarks warnings about ignored settings, one sentence each
+ * @param folderWithoutLogDirs the data folder that 0.1.0 would use, which did not read Kafka's {@code log.dirs}
  */
 public record ConfigLayers(
         Config given, Config effective, Config reference, List<String> remarks, String folderWithoutLogDirs) {
@@ -65,7 +65,7 @@ public record ConfigLayers(
         }
     }
 
-    /** Empty where it is no text, which the check of the keys tells. */
+    /** Empty if the value is not a string; {@link KeyCheck} reports that. */
     private static String dataFolder(Config layers) {
         try {
             return layers.getString("akkord.data-folder").strip();

@@ -20,7 +20,7 @@ final class ConfigText {
                         .appendIncluder(new IncludedFiles(file, includeDepth, null)));
     }
 
-    /** With the quotes of text processors, where they stand for those of HOCON, as such: not in comments, nor inside quotes. */
+    /** Replaces typographic double quotes by plain ones, except in comments and inside quoted strings. */
     private static String withPlainQuotes(String hocon) {
         StringBuilder plain = new StringBuilder(hocon);
         boolean quoted = false;

@@ -22,9 +22,9 @@ final class Equivalents {
     }
 
     /**
-     * By the paths of the block {@code akkord}.
+     * Returns the equivalent settings by their paths in the block {@code akkord}.
      *
-     * @param kafka settings by Kafka's names, of which others are passed over
+     * @param kafka settings by Kafka's names; those without an equivalent are ignored
      */
     static Map<String, ConfigValue> of(Map<String, ConfigValue> kafka) {
         Equivalents equivalents = new Equivalents(kafka);
@@ -36,7 +36,7 @@ final class Equivalents {
 
     private void nodeId() {
         ConfigValue id = either("node.id", "broker.id");
-        // Kafka's word for "choose one"
+        // in Kafka, -1 asks for a generated id
         if (id != null && !text(id).equals("-1")) own.put("akkord.node-id", id);
     }
 

@@ -1,6 +1,6 @@
 package akkord.sharding.settings;
 
-/** An address as people and Akka write it: one of IPv6 is in brackets. */
+/** A host and port. An IPv6 host is kept in brackets, as Akka writes it. */
 public record HostPort(String host, int port) {
 
     public HostPort {

@@ -29,7 +29,7 @@ record IncludedFiles(Path file, int depth, @Nullable ConfigIncluder others)
 
     private static final int DEPTH_MAX = 50;
 
-    /** For a name without an extension all three files count, the first one most. */
+    /** For a name without an extension all three files are merged, in this order of precedence. */
     private static final List<ConfigSyntax> SYNTAXES =
             List.of(ConfigSyntax.CONF, ConfigSyntax.JSON, ConfigSyntax.PROPERTIES);
 

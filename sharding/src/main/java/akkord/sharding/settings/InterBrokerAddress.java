@@ -21,10 +21,10 @@ final class InterBrokerAddress {
     private InterBrokerAddress() {}
 
     /**
-     * The layers as one, each with the node's own address where it names the listeners that count.
+     * Merges the layers, after deriving the node's address in each layer that sets the inter-broker listener.
      *
-     * @param layers the strongest first, each with its block {@code broker} flat
-     * @throws SettingsException the listeners are ill-formed
+     * @param layers highest precedence first, each with its block {@code broker} flattened
+     * @throws SettingsException if the listeners are malformed
      */
     static Config merged(Config... layers) {
         Config all = Stream.of(layers).reduce(ConfigFactory.empty(), Config::withFallback);
@@ -44,9 +44,10 @@ final class InterBrokerAddress {
     }
 
     /**
-     * One layer with the address that it names by itself; unchanged where its listeners need another layer to make sense.
+     * One layer with the address derived from it alone; unchanged if its listeners are incomplete without another
+     * layer.
      *
-     * @param kafka its settings that are not yet in the block {@code broker}
+     * @param kafka the layer's settings that are not yet in the block {@code broker}
      */
     static Config asFarAsKnown(Config layer, Map<String, ConfigValue> kafka) {
         try {

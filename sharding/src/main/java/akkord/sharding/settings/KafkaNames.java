@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Settings under Kafka's names wherever people write them: at the top of a file, in a {@code server.properties}, on the command
- * line, in the block {@code broker}. Each goes to where it counts here; what has no meaning, or is no name at all, is told.
+ * Accepts settings under Kafka's names at the top of a file, in a {@code server.properties}, on the command line, and
+ * in the block {@code broker}. Each is moved to the path that Akkord reads; unsupported and unknown names cause a
+ * warning.
  */
 final class KafkaNames {
 
@@ -37,11 +38,11 @@ final class KafkaNames {
     }
 
     /**
-     * {@code layer} with each setting where it counts.
+     * Returns {@code layer} with each setting at the path that Akkord reads.
      *
-     * @param layer resolved, its block {@code broker} flat
-     * @param remark gets a sentence for what is left out
-     * @throws SettingsException a name that must not be left out
+     * @param layer resolved, with its block {@code broker} flattened
+     * @param remark receives a warning for each ignored setting
+     * @throws SettingsException for a name that must not be ignored
      */
     static Config placed(Config layer, Config stronger, Config reference, Consumer<String> remark) {
         KafkaNames names = new KafkaNames(layer, reference, remark);
@@ -57,7 +58,7 @@ final class KafkaNames {
             if (OWN_BLOCKS.contains(name.toLowerCase(Locale.ROOT)))
                 throw new SettingsException("unknown block " + name + KeyCheck.where(root.getValue())
                         + "; did you mean " + name.toLowerCase(Locale.ROOT) + "?");
-            // it stays where it is, too: Akka's settings may name a block of the operator's, such as a dispatcher
+            // the original is kept too: Akka's settings may refer to a block of the operator's, such as a dispatcher
             collect(name, root.getValue(), found);
         }
         if (placed.root().get(BrokerBlock.NAME) instanceof ConfigObject block)
@@ -85,7 +86,7 @@ final class KafkaNames {
         if (Equivalents.NAMES.contains(name)) return;
         if (BrokerConfigSchema.key(name).isPresent()) put(ConfigUtil.joinPath(BrokerBlock.NAME, name), value);
         else if (KafkaOnlyKeys.has(name)) meaningless.add(name);
-        // such as a line of a key in PEM, whose padding is taken for the value
+        // for example a line of a PEM key, whose padding is parsed as the value
         else if (BrokerBlock.text(value).matches("=*"))
             remark.accept("an unknown name without a value" + KeyCheck.where(value)
                     + " is left out; a value goes on in the next line only behind a backslash");
@@ -100,7 +101,7 @@ final class KafkaNames {
                 .nearest(name);
     }
 
-    /** What is set under its own name already wins. */
+    /** A value that is already set under Akkord's own name wins. */
     private void put(String path, ConfigValue value) {
         if (!placed.hasPathOrNull(path)) placed = placed.withValue(path, value);
     }

@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which cluster a Kafka broker's file says that the node belongs to. Left out in silence, three brokers would become three clusters. */
+/**
+ * Derives the join list from the quorum settings of a Kafka broker's file. If they were silently ignored, three brokers
+ * would become three clusters.
+ */
 final class KafkaQuorum {
 
     private static final String JOIN = "akkord.cluster.join";
@@ -20,11 +23,11 @@ final class KafkaQuorum {
     private KafkaQuorum() {}
 
     /**
-     * {@code layer}, joining the hosts of Kafka's controllers if this node is one of several. Nodes answer only under the name that
-     * they advertise, so the list must have this one under that name.
+     * Returns {@code layer} with the hosts of Kafka's controllers as the join list, if this node is one of several.
+     * Nodes respond only under their advertised name, so the list must contain this node under that name.
      *
-     * @param stronger what overrides the layer, such as flags
-     * @param kafka settings by Kafka's names; the one that is taken over is removed
+     * @param stronger the settings that override the layer, such as flags
+     * @param kafka settings by Kafka's names; the one that is used is removed
      */
     static Config joined(
             Config layer, Config stronger, Config reference, Map<String, ConfigValue> kafka, Consumer<String> remark) {
@@ -53,7 +56,7 @@ final class KafkaQuorum {
         return layer;
     }
 
-    /** Of {@code [ID@]HOST:PORT,...}. */
+    /** Extracts the hosts from {@code [ID@]HOST:PORT,...}. */
     private static List<String> hosts(String controllers) {
         return Arrays.stream(controllers.split(","))
                 .map(controller -> controller.strip().replaceAll("^\\d+@|:\\d+$", ""))

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what the operator set with the defaults: every key must be known, and its value must be of
- * the default's kind. What a default cannot tell (ranges, enumerations) is checked where it is read.
+ * Checks the operator's settings against the defaults: every key must be known, and its value must have the default's
+ * type. Ranges and enumerations are checked where the setting is read.
  */
 final class KeyCheck {
 
@@ -81,7 +81,7 @@ final class KeyCheck {
         return " (" + value.origin().description() + ")";
     }
 
-    /** What kind of value a default stands for. */
+    /** The type of a setting, inferred from its default. */
     enum SettingKind {
         BOOLEAN("true or false") {
             @Override

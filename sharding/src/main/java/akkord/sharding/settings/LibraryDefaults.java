@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code reference.conf} of every module and library, read from one file without their comments instead of
- * two dozen: four fifths of their text is comments, and reading it costs every start a tenth of a second. The file
- * is written beside the archive of classes; where there is none, the libraries' own are read.
+ * Reads the {@code reference.conf} of all modules and libraries from one merged file without comments. Parsing the two
+ * dozen originals, four fifths of which are comments, costs every start a tenth of a second. The file is written beside
+ * the class archive; without it the originals are read.
  */
 public final class LibraryDefaults {
 
@@ -28,12 +28,12 @@ public final class LibraryDefaults {
 
     private LibraryDefaults() {}
 
-    /** What the configuration library and Akka are to look for defaults with. */
+    /** The class loader from which the configuration library and Akka should load the defaults. */
     public static ClassLoader loader() {
         return Holder.LOADER;
     }
 
-    /** The defaults with their substitutions, to be resolved together with what stands above them. */
+    /** The unresolved defaults, to be resolved together with the higher layers. */
     static Config unresolved() {
         return ConfigFactory.defaultReferenceUnresolved(loader());
     }
@@ -63,7 +63,10 @@ public final class LibraryDefaults {
                 of(System.getProperty(PROPERTY), LibraryDefaults.class.getClassLoader());
     }
 
-    /** A loader of the same classes that knows only this one file of defaults; without a file the loader itself. */
+    /**
+     * A class loader that returns {@code file} as the only {@code reference.conf}; {@code classes} itself if there is
+     * no such file.
+     */
     static ClassLoader of(@Nullable String file, ClassLoader classes) {
         if (file == null || !Files.isReadable(Path.of(file))) return classes;
         return new OneReference(Path.of(file), classes);

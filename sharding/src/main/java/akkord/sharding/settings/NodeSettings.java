@@ -6,12 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node must know before it starts; the block {@code akkord}, typed. Ports may be 0: any free one.
+ * The typed settings of the block {@code akkord} that a node needs before it starts. A port of 0 means any free port.
  *
- * @param dataFolders further ones, for records only
- * @param host what the listeners bind to
- * @param advertisedHost what others are told
- * @param roles of this node in the cluster, such as {@code controller}
+ * @param dataFolders further folders, for records only
+ * @param host the address that the listeners bind to
+ * @param advertisedHost the address given to clients and other nodes
+ * @param roles this node's roles in the cluster, such as {@code controller}
  * @param flushBeforeAck {@code akkord.durability = disk}
  */
 public record NodeSettings(
@@ -35,10 +35,10 @@ public record NodeSettings(
     public static final String CONTROLLER_ROLE = "controller";
 
     /**
-     * Finding the cluster; see {@code akkord.cluster} in reference.conf, where every one is explained.
+     * The settings for joining; see {@code akkord.cluster} in reference.conf.
      *
-     * @param timeout for finding one
-     * @param takenInWithin after that
+     * @param timeout the timeout for finding a cluster
+     * @param takenInWithin the timeout for being admitted afterwards
      */
     public record Joining(
             Duration timeout,
@@ -49,7 +49,7 @@ public record NodeSettings(
             Duration clockSkewMax,
             Duration voterCheckInterval) {}
 
-    /** Every wait and queue of the node's own wiring. */
+    /** The timeouts and queue limits of the node's own components. */
     public record Bounds(
             Duration startStepTimeout,
             Duration handOverTimeout,
@@ -71,12 +71,12 @@ public record NodeSettings(
         return roles.contains(CONTROLLER_ROLE);
     }
 
-    /** The same node, found where it was. */
+    /** A copy with these ports. */
     public NodeSettings withPorts(int kafka, int grpc, int cluster) {
         return with(kafka, grpc, cluster, joining);
     }
 
-    /** The same node, which looks for its cluster for so long. */
+    /** A copy with this timeout for finding the cluster. */
     public NodeSettings withJoinTimeout(Duration timeout) {
         return with(
                 kafkaPort,

@@ -12,16 +12,19 @@ import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** A file of properties, read as Kafka reads it, each value with its line. HOCON would drop names that are the beginning of others. */
+/**
+ * Parses a properties file as Kafka does, and keeps each value's line number. HOCON would drop names that are prefixes
+ * of others.
+ */
 final class PropertiesFile {
 
-    /** Also as editors and people rename it: {@code SERVER.PROPERTIES}, {@code server.properties.txt}. */
+    /** Also matches renamed files such as {@code SERVER.PROPERTIES} and {@code server.properties.txt}. */
     private static final Pattern NAME = Pattern.compile("(?i).*\\.properties(?!.*\\.(conf|json)$)(\\W.*)?");
 
     /** Java would take the backslashes of a path with a drive letter for escapes. */
     private static final Pattern WINDOWS_PATH = Pattern.compile("[^=]*=\\s*[A-Za-z]:\\\\[^\\\\].*");
 
-    /** With what comes along from web pages: no-break and zero-width spaces. */
+    /** Includes no-break and zero-width spaces, which get copied from web pages. */
     private static final Pattern BLANK_ENDS = Pattern.compile("^[\\s\\h\\p{Cf}]+|[\\s\\h\\p{Cf}]+$");
 
     private static final Pattern QUOTED_OR_COMMENTED = Pattern.compile("[\"'\\p{Pi}].*[\"'\\p{Pf}]|.*\\s#.*");
@@ -34,7 +37,7 @@ final class PropertiesFile {
 
     /**
      * @param blocks names that begin with one of these are paths; every other name is one key
-     * @param remark gets a sentence for each value that may not be what its writer meant
+     * @param remark receives a warning for each value that contains quotes or a comment, probably by mistake
      */
     static Config parse(Path file, String text, List<String> blocks, Consumer<String> remark) throws IOException {
         Config config = ConfigFactory.empty();

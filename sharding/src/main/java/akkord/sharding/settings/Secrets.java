@@ -5,14 +5,18 @@ import akkord.protocol.config.ConfigType;
 import com.typesafe.config.ConfigException;
 import java.util.Set;
 
-/** Keeps passwords and keys out of what is said about settings: standard error often ends in a log that many can read. */
+/** Keeps passwords and keys out of messages about settings, because standard error often ends up in a shared log. */
 final class Secrets {
 
     private static final Set<String> OWN = Set.of("akkord.cluster.secret", "akkord.security.first-user.password");
 
     private Secrets() {}
 
-    /** @param path of the block {@code akkord}, or a name of Kafka's with or without {@code broker.} */
+    /**
+     * Whether a setting is a secret.
+     *
+     * @param path a path in the block {@code akkord}, or a Kafka name with or without {@code broker.}
+     */
     static boolean isOne(String path) {
         String name = path.replace("\"", "").replaceFirst("^" + BrokerBlock.NAME + "\\.", "");
         return OWN.contains(name)
@@ -26,7 +30,9 @@ final class Secrets {
         return OWN.stream().anyMatch(secret -> (secret + ".").startsWith(path + "."));
     }
 
-    /** The library quotes what it stumbles over, and cannot know whose value that is: of its exception only the place is kept. */
+    /**
+     * Keeps only the location of a parse error, because the library's message quotes the input, which may be a secret.
+     */
     static SettingsException without(String what, ConfigException failure) {
         if (failure instanceof ConfigException.IO) return new SettingsException(what + ": " + failure.getMessage());
         String place = failure.origin() == null ? "" : failure.origin().description() + ": ";

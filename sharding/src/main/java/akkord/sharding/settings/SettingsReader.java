@@ -20,7 +20,7 @@ public final class SettingsReader {
     private static final int PORT_MAX = 65_535;
     private static final String KAFKAS_RACK = "broker.\"broker.rack\"";
 
-    /** What they set is no more; files that have them stay valid. */
+    /** Obsolete settings, still accepted so that existing files stay valid. */
     private static final List<String> WITHOUT_EFFECT = List.of("akkord.stop.prepare", "akkord.stop.pass-on");
 
     private final Config config;
@@ -53,7 +53,7 @@ public final class SettingsReader {
     /**
      * The block {@code broker}, typed, with {@code akkord.rack} as {@code broker.rack}.
      *
-     * @throws SettingsException where single keys are right and do not go together
+     * @throws SettingsException if settings that are valid on their own conflict
      */
     public static BrokerSettings broker(ConfigLayers layers) {
         try {
@@ -171,7 +171,7 @@ public final class SettingsReader {
         }
     }
 
-    /** Each once; {@code own} may be among them. */
+    /** Without duplicates, and without {@code own} if it is listed. */
     private List<Path> furtherFolders(Path own) {
         String key = "akkord.data-folders";
         return each(key, text -> path(key, text)).stream()
@@ -180,7 +180,10 @@ public final class SettingsReader {
                 .toList();
     }
 
-    /** A shell replaces ~ at the beginning of a word only, and in a file nobody does. 0.1.0 made a folder of that name, which stays in use. */
+    /**
+     * Expands a leading ~, which a shell does not do inside an argument or a file. A literal ~ folder created by 0.1.0
+     * stays in use.
+     */
     private static String inHome(String path) {
         boolean meansHome = (path.equals("~") || path.startsWith("~/")) && !Files.isDirectory(Path.of(path));
         return meansHome ? System.getProperty("user.home") + path.substring(1) : path;

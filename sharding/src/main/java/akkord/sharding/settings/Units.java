@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times and sizes as people write them, where HOCON knows the unit by another spelling: {@code 2 min}, {@code 1gib}. */
+/** Accepts spellings of time and size units that HOCON does not know, such as {@code 2 min} and {@code 1gib}. */
 final class Units {
 
     private static final Pattern QUANTITY = Pattern.compile("([0-9.]+)\\s*(\\p{Alpha}+)");
@@ -19,7 +19,10 @@ final class Units {
 
     private Units() {}
 
-    /** {@code layer} with those values of the block {@code akkord} that only so are of their default's kind. */
+    /**
+     * Respells the units of those values in the block {@code akkord} that would otherwise not have their default's
+     * type.
+     */
     static Config asMeant(Config layer, Config reference) {
         Config meant = layer;
         if (!layer.root().containsKey("akkord")) return layer;

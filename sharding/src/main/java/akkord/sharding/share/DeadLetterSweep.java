@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wakes the keepers of groups that have a dead-letter topic. One that died while it owed dead letters runs again only when
- * it is asked, and a group without members asks nobody. One group after the other; any thread.
+ * Wakes the share keepers of groups that have a dead-letter topic. A keeper that stopped with unwritten dead letters
+ * restarts only on a request, and a group without members sends none. Handles one group at a time; thread-safe.
  */
 public final class DeadLetterSweep {
 
@@ -34,7 +34,7 @@ public final class DeadLetterSweep {
         this.offsets = offsets;
     }
 
-    /** As {@link #run}, on one node of the cluster only. */
+    /** Calls {@link #run} only on the node with the lowest id that is up. */
     public void runIfFirst() {
         boolean isFirst = metadata.image().nodes().values().stream()
                 .filter(node -> node.status() == NodeStatus.UP)
@@ -45,7 +45,7 @@ public final class DeadLetterSweep {
         if (isFirst) run();
     }
 
-    /** Unless that is under way. */
+    /** Starts a sweep unless one is running. */
     public void run() {
         List<String> groups = withTopic(metadata.image());
         if (groups.isEmpty() || !busy.compareAndSet(false, true)) return;
@@ -61,7 +61,7 @@ public final class DeadLetterSweep {
                 .toList();
     }
 
-    /** Never fails. To ask a keeper how far it is starts it. */
+    /** Starts the group's keepers by reading their offsets. Never fails. */
     private CompletionStage<?> wake(String group) {
         return offsets.shares(group)
                 .thenCompose(known -> offsets.read(group, List.copyOf(TopicIdPartitions.each(known.partitions()))))

@@ -23,9 +23,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Finds what nobody would ask for any more. A group that ends is taken from the list of groups, and all that the journal has of it
- * is deleted; its node may die in between, and an older Akkord deletes nothing. Whoever is known to one of the two only is woken,
- * and then says what it is or lets go of what is left. Some at a time; any thread.
+ * Cleans up orphaned group state. Deleting a group removes it from its directory and from the journal, but the node may
+ * die in between, and older versions left the journal's data. A group known to only one of the two is woken, and then
+ * re-registers or deletes the remains. Handles a limited number per run; thread-safe.
  */
 public final class LeftoverSweep {
 
@@ -38,9 +38,9 @@ public final class LeftoverSweep {
     private final int wokenMax;
 
     /**
-     * @param kept persistence ids of which the journal has something, as far as this node knows; none: it does not know
-     * @param nobody hears that state is deleted
-     * @param wokenMax groups, and as many keepers, at a time
+     * @param kept the persistence ids that have data in the journal, as far as this node knows; empty if unknown
+     * @param ignoreReplies receives the confirmations of deleted state
+     * @param wokenMax the limit of groups per run, and also of keepers
      */
     public LeftoverSweep(
             Supplier<Set<String>> kept,
@@ -59,7 +59,10 @@ public final class LeftoverSweep {
         this.wokenMax = wokenMax;
     }
 
-    /** @param listed the groups that one directory lists, of those that are {@code its} */
+    /**
+     * @param listed the groups that one directory lists
+     * @param its whether a group belongs to that directory
+     */
     public void run(Set<String> listed, Predicate<String> its) {
         Set<String> ids = kept.get();
         if (ids.isEmpty()) return;
@@ -82,14 +85,14 @@ public final class LeftoverSweep {
                 .forEach(this::forgetUnlessKnown);
     }
 
-    /** Others each time: there may be some that cannot be woken. */
+    /** Picks at random, so that entities that cannot be woken do not block the rest. */
     private <T> List<T> some(Collection<T> all) {
         List<T> shuffled = new ArrayList<>(all);
         Collections.shuffle(shuffled);
         return shuffled.subList(0, Math.min(wokenMax, shuffled.size()));
     }
 
-    /** The group knows of which partitions there is to be state, though this node may know neither it nor them yet. */
+    /** Asks the group before deleting the state, because this node's view of groups and topics may be stale. */
     private void forgetUnlessKnown(ShareKey share) {
         new ShareOffsets(() -> groups, () -> shares).shares(share.group()).thenAccept(known -> {
             boolean isKnown = TopicIdPartitions.each(known.partitions()).contains(share.partition());

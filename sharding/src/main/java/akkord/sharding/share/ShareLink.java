@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Asks keepers through their shards, wherever those are. Any thread. */
+/** Sends requests to share keepers through their shards, on any node. Thread-safe. */
 public final class ShareLink implements ShareAccess {
 
     private static final EntityAsks.Words WORDS =
@@ -27,8 +27,8 @@ public final class ShareLink implements ShareAccess {
     private final EntityAsks asks;
 
     /**
-     * @param answerWithin how long an answer may take
-     * @param regions without which nobody can be asked
+     * @param answerWithin the request timeout
+     * @param regions starts the shard regions, which every request needs
      */
     public ShareLink(ActorSystem<?> system, Duration answerWithin, FirstUse regions) {
         this.system = system;
@@ -59,12 +59,12 @@ public final class ShareLink implements ShareAccess {
         return ClusterSharding.get(system).entityRefFor(ShareSharding.SHARES, ShareSharding.entityOf(key));
     }
 
-    /** The doors of this node close: whoever waits at them is to ask elsewhere, and keeps nobody from stopping. */
+    /** See {@link EntityAsks#stop}. */
     public void stop() {
         asks.stop();
     }
 
-    /** A node is gone, and who knows what was asked of it: whoever waits had better ask again. */
+    /** See {@link EntityAsks#nodeLost}. */
     public void nodeLost() {
         asks.nodeLost();
     }

@@ -16,30 +16,30 @@ import akkord.sharding.group.GroupSharding;
 import java.util.function.Consumer;
 
 /**
- * The entity type {@code share}, on the nodes with the role that has the journal. A fixed number of shards, since their
- * coordinator keeps all of their homes in one value (decision 3).
+ * The entity type {@code share}, hosted on the nodes with the role {@code controller}. The number of shards is fixed,
+ * because the shard coordinator stores all allocations in one value (decision 3).
  */
 public final class ShareSharding {
 
     static final EntityTypeKey<ShareCommand> SHARES = EntityTypeKey.create(ShareCommand.class, "share");
 
-    /** Kept for good: it decides which shard a share-partition belongs to. */
+    /** Must never change: it determines a share-partition's shard. */
     private static final int SHARDS = 48;
 
     private static final String ROLE = "controller";
 
-    /** In neither a topic's id nor a number; a group's name comes last and may hold it. */
+    /** Cannot occur in a topic id or a number. A group's name may contain it, and so comes last. */
     private static final char SEPARATOR = '|';
 
     private ShareSharding() {}
 
-    /** Makes the keeper of a share-partition; the second is to be asked to stop it. */
+    /** Creates the keeper of a share-partition, which calls {@code passivate} to have itself stopped. */
     @FunctionalInterface
     public interface Keeper {
         Behavior<ShareCommand> create(ShareKey key, Consumer<ActorRef<ShareCommand>> passivate);
     }
 
-    /** Lets keepers run on this node, if it has the role, and be asked from it. */
+    /** Starts the shard region. It hosts keepers if this node has the role, and only routes otherwise. */
     public static void start(ActorSystem<?> system, Keeper keeper) {
         ClusterSharding.get(system)
                 .init(Entity.of(SHARES, context -> keeper.create(keyOf(context.getEntityId()), passivation(context)))

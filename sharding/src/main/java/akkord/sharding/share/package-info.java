@@ -1,6 +1,6 @@
 /**
- * Where the keepers of share-partitions live: their entity type, spread over the nodes that have the journal, and the way
- * to ask one of them from any node. Knows Akka Cluster Sharding; what a keeper decides is not known here.
+ * Hosts the keepers of share-partitions as sharded entities on the nodes that have the journal, and sends them requests
+ * from any node. Depends on Akka Cluster Sharding, not on the keepers' logic.
  */
 @NullMarked
 package akkord.sharding.share;

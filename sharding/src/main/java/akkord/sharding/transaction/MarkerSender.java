@@ -29,10 +29,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Brings the end of a transaction to the nodes that lead its partitions, one message for each, and to its groups. */
+/** Sends a transaction's markers to the leaders of its partitions, batched per node, and to its groups. */
 public final class MarkerSender implements MarkerRoute {
 
-    /** What fits one message among nodes. */
+    /** Keeps a message between nodes below the size limit. */
     private static final int PER_MESSAGE_MAX = 2_000;
 
     private final ActorSystem<?> system;
@@ -42,8 +42,8 @@ public final class MarkerSender implements MarkerRoute {
     private final Duration answerWithin;
 
     /**
-     * @param addresses of the cluster's members, by node id
-     * @param controller knows which topics were deleted: this node may not know of the newest yet
+     * @param addresses the addresses of the cluster's members, by node id
+     * @param controller is asked which topics were deleted, because this node's metadata may lack the newest topics
      */
     public record Around(
             MetadataCache metadata,
@@ -51,7 +51,7 @@ public final class MarkerSender implements MarkerRoute {
             GroupAccess groups,
             ControllerAccess controller) {}
 
-    /** @param here for what this node leads itself */
+    /** @param here writes the markers of the partitions that this node leads */
     public MarkerSender(ActorSystem<?> system, int nodeId, MarkerWriter here, Around around, Duration answerWithin) {
         this.system = system;
         this.nodeId = nodeId;
@@ -114,7 +114,7 @@ public final class MarkerSender implements MarkerRoute {
         replyTo.tell(new MarkersAnswered(marker.transaction(), List.of(), List.of(), why));
     }
 
-    /** Where there is no partition any more nobody need know. */
+    /** Asks the controller about unknown topics. The partitions of a deleted topic need no marker. */
     private void askForDeleted(
             TransactionMarker marker, List<TopicIdPartition> unknown, ActorRef<MarkersAnswered> replyTo) {
         List<TopicId> topics =

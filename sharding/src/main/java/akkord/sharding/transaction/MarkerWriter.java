@@ -17,10 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Ends transactions in the partitions that this node leads, for coordinators on any node. Any thread. */
+/** Writes transaction markers to the partitions that this node leads, for coordinators on any node. Thread-safe. */
 public final class MarkerWriter {
 
-    /** Of the actor that others send {@link WriteMarkers} to, under {@code /system}, on every node. */
+    /** The name, under {@code /system} on every node, of the actor that receives {@link WriteMarkers}. */
     public static final String NAME = "marker-writer";
 
     private final LocalPartitions partitions;
@@ -54,7 +54,7 @@ public final class MarkerWriter {
         }
     }
 
-    /** Not one of the same name whose topic was deleted. */
+    /** Null if the partition is not here, or the local one belongs to a deleted topic of the same name. */
     private @Nullable LocalPartition find(TopicIdPartition partition) {
         String topic = metadata.image().topicNames().get(partition.topic());
         if (topic == null) return null;
@@ -62,7 +62,7 @@ public final class MarkerWriter {
         return here != null && here.view().topicId().equals(partition.topic()) ? here : null;
     }
 
-    /** One message; it is answered once, when all of its partitions have. */
+    /** One request. It is answered once, after all its partitions have responded. */
     private static final class Round {
 
         private final WriteMarkers message;
@@ -75,7 +75,7 @@ public final class MarkerWriter {
             this.open = message.partitions().size();
         }
 
-        /** From the partitions' threads. */
+        /** Called from the partitions' threads. */
         void answered(TopicIdPartition partition, @Nullable Refusal refusal) {
             synchronized (this) {
                 if (refusal == null) ended.add(partition);

@@ -32,10 +32,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Asks coordinators of transactional ids through their shards, wherever those are. Any thread. */
+/** Sends requests to transaction coordinators through their shards, on any node. Thread-safe. */
 public final class TransactionLink implements TransactionAccess {
 
-    /** Coordinators and the journal are called after them, and nodes tell each other of many in one message. */
+    /** Limited because ids are part of entity and persistence ids, and many are sent in one message between nodes. */
     private static final int ID_CHARS_MAX = 4_096;
 
     private static final EntityAsks.Words WORDS =
@@ -49,8 +49,8 @@ public final class TransactionLink implements TransactionAccess {
 
     /**
      * @param metadata says whether the feature level allows transactions
-     * @param answerWithin how long an answer may take that is not asked for with another patience
-     * @param regions without which nobody can be asked
+     * @param answerWithin the default request timeout
+     * @param regions starts the shard regions, which every request needs
      */
     public TransactionLink(ActorSystem<?> system, MetadataCache metadata, Duration answerWithin, FirstUse regions) {
         this.system = system;
@@ -126,7 +126,9 @@ public final class TransactionLink implements TransactionAccess {
                 .thenApply(part -> new ListParts.Part<>(part.entries(), part.more()));
     }
 
-    /** The directory is not told of transactions: only its coordinator knows what an id does that is in use. */
+    /**
+     * Asks the coordinator about an id that is in use, because the directory does not track individual transactions.
+     */
     private CompletionStage<TransactionListing> listing(DirectoryEntry entry) {
         String id = entry.transactionalId();
         if (!entry.saysInUse())
@@ -149,24 +151,24 @@ public final class TransactionLink implements TransactionAccess {
                 .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Tells the directory that lists {@code transactionalId}. */
+    /** Sends a command to the directory that lists {@code transactionalId}. */
     public void tellDirectory(String transactionalId, TransactionDirectoryCommand command) {
         directory(TransactionSharding.directoryOf(transactionalId)).tell(command);
     }
 
-    /** Has every directory wake those whose time has come, and all that are in use. */
+    /** Makes every directory wake the coordinators that are due, and all that are in use. */
     public void wakeDue(long nowMillis) {
         for (int number = 0; number < TransactionSharding.DIRECTORY_COUNT; number++)
             directory(Integer.toString(number)).tell(new TransactionDirectoryCommand.WakeDue(nowMillis));
     }
 
-    /** Sees to it that every directory runs, and so has seen to what was left open. */
+    /** Starts every directory, so that it resumes the transactions that were left open. */
     public void startDirectories() {
         for (int number = 0; number < TransactionSharding.DIRECTORY_COUNT; number++)
             directory(Integer.toString(number)).tell(new TransactionDirectoryCommand.Start());
     }
 
-    /** Has a transactional id look after what is open. */
+    /** Wakes a coordinator, so that it resumes its open transaction. */
     public void wake(String transactionalId, long nowMillis) {
         coordinator(transactionalId).tell(new TransactionCommand.Wake(nowMillis));
     }
@@ -180,12 +182,12 @@ public final class TransactionLink implements TransactionAccess {
         return ClusterSharding.get(system).entityRefFor(TransactionSharding.DIRECTORIES, id);
     }
 
-    /** The doors of this node close: whoever waits at them is to ask elsewhere, and keeps nobody from stopping. */
+    /** See {@link EntityAsks#stop}. */
     public void stop() {
         asks.stop();
     }
 
-    /** A node is gone, and who knows what was asked of it: whoever waits had better ask again. */
+    /** See {@link EntityAsks#nodeLost}. */
     public void nodeLost() {
         asks.nodeLost();
     }

@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The entity types {@code transaction} and {@code transaction-directory}, on the nodes with the role that has the journal. A fixed number
- * of shards, since their coordinator keeps all of their homes in one value (decision 3).
+ * The entity types {@code transaction} and {@code transaction-directory}, hosted on the nodes with the role {@code
+ * controller}. The number of shards is fixed, because the shard coordinator stores all allocations in one value
+ * (decision 3).
  */
 public final class TransactionSharding {
 
@@ -25,13 +26,13 @@ public final class TransactionSharding {
     static final EntityTypeKey<TransactionDirectoryCommand> DIRECTORIES =
             EntityTypeKey.create(TransactionDirectoryCommand.class, "transaction-directory");
 
-    /** Kept for good: it decides which shard a transactional id belongs to. */
+    /** Must never change: it determines a transactional id's shard. */
     private static final int SHARDS = 48;
 
     private static final HashCodeMessageExtractor<TransactionCommand> EXTRACTOR =
             new HashCodeMessageExtractor<>(SHARDS);
 
-    /** Kept for good: it decides which directory lists a transactional id. */
+    /** Must never change: it determines a transactional id's directory. */
     static final int DIRECTORY_COUNT = 8;
 
     private static final String ROLE = "controller";
@@ -40,13 +41,16 @@ public final class TransactionSharding {
 
     private TransactionSharding() {}
 
-    /** Makes the coordinator of a transactional id; the second is to be asked to stop it. */
+    /** Creates the coordinator of a transactional id, which calls {@code passivate} to have itself stopped. */
     @FunctionalInterface
     public interface Coordinator {
         Behavior<TransactionCommand> create(String transactionalId, Consumer<ActorRef<TransactionCommand>> passivate);
     }
 
-    /** Lets coordinators and directories run on this node, if it has the role, and be asked from it. */
+    /**
+     * Starts the shard regions. They host coordinators and directories if this node has the role, and only route
+     * otherwise.
+     */
     public static void start(
             ActorSystem<?> system,
             Coordinator coordinator,
@@ -70,7 +74,7 @@ public final class TransactionSharding {
         return self -> context.getShard().tell(new ClusterSharding.Passivate<>(self));
     }
 
-    /** An entity's id must not be empty, whatever is asked for. */
+    /** Adds a prefix, because a requested id may be empty but an entity id may not. */
     static String entityOf(String transactionalId) {
         return PREFIX + transactionalId;
     }
@@ -79,7 +83,7 @@ public final class TransactionSharding {
         return entityId.substring(PREFIX.length());
     }
 
-    /** In which shard a transactional id's coordinator is. */
+    /** The shard of a transactional id's coordinator. */
     static String shardOf(String transactionalId) {
         return EXTRACTOR.shardId(entityOf(transactionalId));
     }

@@ -1,7 +1,7 @@
 /**
- * Where the coordinators of transactional ids live: their entity type, spread over the nodes that have the journal, the way to ask one
- * of them from any node, and the way that ends of transactions take to the partitions' leaders and to groups. Knows Akka Cluster
- * Sharding; what a coordinator decides is not known here.
+ * Hosts transaction coordinators as sharded entities on the nodes that have the journal, sends them requests from any
+ * node, and routes their markers to partition leaders and groups. Depends on Akka Cluster Sharding, not on the
+ * coordinators' logic.
  */
 @NullMarked
 package akkord.sharding.transaction;

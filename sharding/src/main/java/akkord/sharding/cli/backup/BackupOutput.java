@@ -9,7 +9,7 @@ import akkord.sharding.cli.output.Terminal;
 import java.io.PrintWriter;
 import java.time.Instant;
 
-/** What a person sees of a backup or a restore. */
+/** Prints the progress and summary of a backup or restore. */
 final class BackupOutput implements BackupListener, AutoCloseable {
 
     private final PrintWriter err;

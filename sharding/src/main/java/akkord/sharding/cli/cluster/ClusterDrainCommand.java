@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
         })
 final class ClusterDrainCommand implements Callable<Integer> {
 
-    /** In a row; a change of controller costs one or two. */
+    /** The limit of consecutive failed requests; a controller change causes one or two. */
     private static final int UNANSWERED_MAX = 10;
 
     @Mixin

@@ -56,7 +56,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     static final int ANSWER_BYTES = 1 << 20;
 
-    /** What it may have of a queue and not have printed yet. */
+    /** The most queue records that may be acquired but not yet printed. */
     private static final int QUEUE_RECORDS = 500;
 
     @Mixin
@@ -122,7 +122,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             description = "No progress, and no report of records behind open transactions, on standard error.")
     private boolean quiet;
 
-    /** At most one of these; without any, the beginning, or with --follow the end. */
+    /** At most one of these. The default is the beginning, or the end with --follow. */
     private static final class From {
         @Option(names = "--from-beginning", description = "Begin with the oldest record (default without --follow).")
         private boolean beginning;
@@ -184,7 +184,9 @@ public final class ConsumeCommand implements Callable<Integer> {
         return printer.unreadable() ? 1 : 0;
     }
 
-    /** Reports records behind open transactions: after a read that ends by itself, and during one that goes on. */
+    /**
+     * Reports records that wait behind open transactions: after a bounded read, and periodically during an endless one.
+     */
     private Servers.Conversation reportingWaitingRecords(
             Servers.Conversation reading, RecordPrinter printer, ProgressLine progress) {
         WaitingRecords waiting = new WaitingRecords(topic, partitions, Invocation.err(spec));

@@ -15,7 +15,10 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Reads as a member of a group: what has been printed is committed, and so printed again only after a failure. */
+/**
+ * Reads as a member of a consumer group and commits the printed records, so they are printed again only after a
+ * failure.
+ */
 final class GroupReader implements TopicReader.Member {
 
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -30,7 +33,7 @@ final class GroupReader implements TopicReader.Member {
     private boolean isRefused;
     private final Deque<CommitPositions> unanswered = new ArrayDeque<>();
 
-    /** @param shown tell of assignments */
+    /** @param shown whether to print assignments */
     GroupReader(
             String topic,
             AnswerStream<ConsumeRequest, ConsumeResponse> stream,
@@ -44,7 +47,7 @@ final class GroupReader implements TopicReader.Member {
         this.shown = shown;
     }
 
-    /** Until the stream is closed or enough was printed, and that is committed. */
+    /** Reads until the stream is closed, or until enough records are printed and committed. */
     @Override
     public boolean readAll() throws InterruptedException {
         boolean more = true;
@@ -56,7 +59,7 @@ final class GroupReader implements TopicReader.Member {
                 case ASSIGNED -> {
                     assigned = answer.getAssigned();
                     tell(assigned);
-                    // what is not on record is given again
+                    // uncommitted records are delivered again after a new assignment
                     isRefused = false;
                     more = !printer.isFull();
                     if (!more) commitAgain();
@@ -73,7 +76,7 @@ final class GroupReader implements TopicReader.Member {
                 case DELIVERED, SAY_NOT_SET -> err.flush();
             }
         }
-        // the commits are answered; now it leaves, and does not wait for its session's end
+        // all commits are answered; leave the group now instead of letting the session time out
         stream.sayNoMore();
         while (stream.next() != null) err.flush();
         return true;
@@ -88,7 +91,7 @@ final class GroupReader implements TopicReader.Member {
         isRefused = !refusal.isEmpty();
     }
 
-    /** At once: a member reads on, perhaps for days. */
+    /** Prints partition errors immediately, because a member may keep reading for days. */
     static void tellUnreadable(FetchResponse records, PrintWriter err) {
         for (PartitionRecords part : records.getPartitionsList())
             if (part.hasError())
@@ -106,7 +109,7 @@ final class GroupReader implements TopicReader.Member {
         return more;
     }
 
-    /** What was printed and is not on record, though no more records come whose commit would include it. */
+    /** Commits the printed but uncommitted offsets when no further records arrive whose commit would cover them. */
     private void commitAgain() {
         CommitPositions.Builder commit = CommitPositions.newBuilder().setGeneration(generation);
         for (Position given : assigned.getPartitionsList()) {
@@ -135,7 +138,7 @@ final class GroupReader implements TopicReader.Member {
         if (shown) tellAssigned("Generation", assigned, err);
     }
 
-    /** @param generation what this kind of group calls its generations */
+    /** @param generation the label to print: "Generation" or "Epoch" */
     static void tellAssigned(String generation, Assigned assigned, PrintWriter err) {
         String partitions = assigned.getPartitionsList().stream()
                 .map(position -> Integer.toString(position.getPartition()))

@@ -14,7 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 
-/** Takes records from a queue: what has been printed is accepted, and what has not goes to others. */
+/** Reads from a queue. Printed records are accepted; the others go to other members. */
 final class QueueReader implements TopicReader.Member {
 
     private final AnswerStream<ConsumeRequest, ConsumeResponse> stream;
@@ -23,7 +23,7 @@ final class QueueReader implements TopicReader.Member {
     private final boolean shown;
     private final Deque<AcknowledgeRecords> unanswered = new ArrayDeque<>();
 
-    /** @param shown tell of assignments */
+    /** @param shown whether to print assignments */
     QueueReader(
             AnswerStream<ConsumeRequest, ConsumeResponse> stream,
             RecordPrinter printer,
@@ -35,7 +35,7 @@ final class QueueReader implements TopicReader.Member {
         this.shown = shown;
     }
 
-    /** Until the stream is closed or enough was printed, and that is accepted. */
+    /** Reads until the stream is closed, or until enough records are printed and accepted. */
     @Override
     public boolean readAll() throws InterruptedException {
         boolean more = true;
@@ -61,7 +61,7 @@ final class QueueReader implements TopicReader.Member {
                 case RECORDS, REVOKED, SAY_NOT_SET -> err.flush();
             }
         }
-        // what it was given and has not printed is for others now, not when its locks end
+        // leave now, so that unprinted records are released before their locks expire
         stream.sayNoMore();
         while (stream.next() != null) err.flush();
         return true;

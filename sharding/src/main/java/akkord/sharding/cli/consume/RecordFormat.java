@@ -35,7 +35,7 @@ public final class RecordFormat {
 
     /**
      * @param absent printed for a key or value that is absent
-     * @throws IllegalArgumentException with a sentence, when {@code text} cannot be understood
+     * @throws IllegalArgumentException if {@code text} is invalid, with a message for the user
      */
     public static RecordFormat parse(String text, byte[] absent) {
         RecordFormat format = new RecordFormat(absent);
@@ -58,7 +58,7 @@ public final class RecordFormat {
         return format;
     }
 
-    /** An object a line: {@link RecordJson}. */
+    /** One JSON object per line; see {@link RecordJson}. */
     public static RecordFormat json(String topic) {
         RecordFormat format = new RecordFormat(new byte[0]);
         format.parts.add(
@@ -66,7 +66,7 @@ public final class RecordFormat {
         return format;
     }
 
-    /** @param deliveries how often a queue has delivered it; 1 where none does */
+    /** @param deliveries the record's delivery count; 1 if it is not from a queue */
     public void print(int partition, FetchedRecord record, int deliveries, OutputStream out) throws IOException {
         for (Part part : parts) part.print(partition, record, deliveries, out);
     }

@@ -7,8 +7,8 @@ import com.google.protobuf.ByteString;
 import java.util.Base64;
 
 /**
- * A record as an object on one line. Keys, values and those of headers are texts; null where they are absent, and
- * {@code {"base64":"..."}} where the bytes are no UTF-8.
+ * Formats a record as a JSON object on one line. Keys, values and header values are strings, null if absent, or {@code
+ * {"base64":"..."}} if the bytes are not valid UTF-8.
  */
 final class RecordJson {
 

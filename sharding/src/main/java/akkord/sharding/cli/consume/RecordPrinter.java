@@ -21,12 +21,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Prints what a fetch stream brings, and remembers which partitions could not be read. */
+/** Prints the records of a fetch stream, and remembers which partitions could not be read. */
 final class RecordPrinter {
 
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** For so long the others are read on. */
+    /** How long the other partitions are still read after one has failed. */
     private static final long OTHERS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final PrintStream console;
@@ -42,7 +42,7 @@ final class RecordPrinter {
     private final Map<Integer, WaitingRecords.Backlog> backlogs = new TreeMap<>();
     private final UnconfirmedOffsets unconfirmed = new UnconfirmedOffsets();
 
-    /** @param follow let nothing wait in a buffer once there is no more to print */
+    /** @param follow whether to keep following the topic; the output is then flushed whenever no response is pending */
     RecordPrinter(
             PrintStream console,
             PrintWriter err,
@@ -60,10 +60,10 @@ final class RecordPrinter {
     }
 
     /**
-     * Until the stream ends, enough was printed, or nobody reads any more (a closed pipe, as by {@code head}). A follower reads on
-     * for a moment when one of its partitions cannot be read: the others may have much to give.
+     * Prints until the stream ends, the maximum is reached, or the output is closed (as by {@code head}). With {@code
+     * --follow}, reading continues briefly after a partition error, because the other partitions may have many records.
      *
-     * @return null when nothing more is to be printed; else why a follower must begin another stream
+     * @return null when done; otherwise the reason to open a new stream
      */
     @Nullable
     RestartReason printAll(AnswerStream<FetchRequest, FetchResponse> answers) throws InterruptedException {
@@ -85,12 +85,15 @@ final class RecordPrinter {
         } catch (IOException unexpected) {
             throw new UncheckedIOException(unexpected);
         } finally {
-            // also what came before the stream broke
+            // also flush the records received before the stream broke
             flush();
         }
     }
 
-    /** What cannot be mended is told at once: a follower may go on for days. */
+    /**
+     * Finds a reason to reopen the stream. Permanent errors are printed immediately, because the command may run for
+     * days.
+     */
     private @Nullable RestartReason interruption(FetchResponse answer) {
         RestartReason interruption = null;
         for (PartitionRecords part : answer.getPartitionsList()) {
@@ -110,12 +113,12 @@ final class RecordPrinter {
         }
     }
 
-    /** By partition the offset after what was printed last, or where reading begins. */
+    /** By partition, the offset after the last printed record, or the start offset. */
     Map<Integer, Long> positions() {
         return next;
     }
 
-    /** What comes from now on is of another topic than what was printed. */
+    /** Clears the positions, because the topic was recreated. */
     void forgetPositions() {
         next.clear();
         unconfirmed.clear();
@@ -125,17 +128,20 @@ final class RecordPrinter {
         return progress.records() >= max;
     }
 
-    /** What was printed and is not on record in the group: given again, it is only committed. */
+    /**
+     * The offsets printed but not yet committed. If they are redelivered, they are committed without being printed
+     * again.
+     */
     UnconfirmedOffsets unconfirmed() {
         return unconfirmed;
     }
 
-    /** @return whether more is to be printed, and somebody reads it */
+    /** @return whether more records are wanted and the output is still open */
     boolean printAtOnce(FetchResponse answer) {
         return printAtOnce(answer, List.of());
     }
 
-    /** As above, of a queue. */
+    /** Like {@link #printAtOnce(FetchResponse)}, for records from a queue. */
     boolean printAtOnce(Delivered delivered) {
         return printAtOnce(delivered.getRecords(), delivered.getCountsList());
     }
@@ -145,7 +151,7 @@ final class RecordPrinter {
             boolean more = print(answer, counts, true);
             out.flush();
             if (!console.checkError()) return more;
-            // nobody has seen it
+            // the output is closed, so these records must not be committed
             printed.clear();
             return false;
         } catch (IOException unexpected) {
@@ -153,14 +159,14 @@ final class RecordPrinter {
         }
     }
 
-    /** By partition the offset after what was printed since this was asked last. */
+    /** By partition, the offset after the records printed since the last call. */
     Map<Integer, Long> takePrinted() {
         Map<Integer, Long> taken = new TreeMap<>(printed);
         printed.clear();
         return taken;
     }
 
-    /** @param isMember of a group, which may be given again what was printed */
+    /** @param isMember whether the reader is a group member, to which printed records may be redelivered */
     private boolean print(FetchResponse answer, List<DeliveryCount> counts, boolean isMember) throws IOException {
         for (PartitionRecords part : answer.getPartitionsList()) {
             if (part.hasError())
@@ -180,7 +186,7 @@ final class RecordPrinter {
                 if (isMember) unconfirmed.add(part.getPartition(), record.getOffset());
                 else next.put(part.getPartition(), record.getOffset() + 1);
             }
-            // offsets without a record for anybody, such as ends of transactions, are done with
+            // advance past offsets without a visible record, such as transaction markers
             if (!part.hasError() && counts.isEmpty() && part.getNextOffset() > 0)
                 (isMember ? printed : next).merge(part.getPartition(), part.getNextOffset(), Math::max);
         }
@@ -210,13 +216,13 @@ final class RecordPrinter {
         return 1;
     }
 
-    /** Tells of partitions that could not be read; false when there were none. */
+    /** Prints the errors of unreadable partitions. Returns false if there are none. */
     boolean unreadable() {
         unreadable.forEach(this::tell);
         return !unreadable.isEmpty();
     }
 
-    /** On standard error. */
+    /** Prints a message about a partition on standard error. */
     void tell(int partition, String what) {
         err.println("akkord: partition " + partition + ": " + what);
         err.flush();

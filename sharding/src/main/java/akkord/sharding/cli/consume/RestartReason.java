@@ -5,15 +5,19 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a follower must begin another stream: a partition that cannot be read is no part of the present one any more.
+ * Why {@code --follow} must open a new stream: an unreadable partition drops out of the current one.
  *
- * @param message empty: nothing has gone wrong
+ * @param message empty if there was no error
  */
 record RestartReason(Status.Code code, String message) {
 
     static final RestartReason ENDED = new RestartReason(Status.Code.OK, "");
 
-    /** Null when beginning anew cannot help. @param isKnown whether a position in the partition was ever good */
+    /**
+     * Returns null if a new stream cannot help.
+     *
+     * @param isKnown whether the reader ever had a valid position in the partition
+     */
     static @Nullable RestartReason of(PartitionRecords refused, boolean isKnown) {
         Status.Code code = Status.fromCodeValue(refused.getError().getCode()).getCode();
         return canBeMended(code, isKnown)
@@ -21,7 +25,7 @@ record RestartReason(Status.Code code, String message) {
                 : null;
     }
 
-    /** No leader for now; a topic that was made anew; records that were deleted before they were read. */
+    /** True for a missing leader, a recreated topic, and records that were deleted before they were read. */
     static boolean canBeMended(Status.Code code, boolean isKnown) {
         return code == Status.Code.UNAVAILABLE
                 || code == Status.Code.NOT_FOUND

@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads partitions of a topic, or what a group gives of them, from one node and, when that goes away, from another one: there it
- * goes on where it was.
+ * Reads partitions of a topic, directly or as a group member. If the node goes away, reading resumes at the same
+ * positions on another node.
  */
 final class TopicReader {
 
@@ -50,9 +50,9 @@ final class TopicReader {
     private boolean closed;
 
     /**
-     * @param partitions empty: all
-     * @param start of what a group does not know better
-     * @param uncommitted as in a fetch
+     * @param partitions if empty, all partitions
+     * @param start where to begin, unless the group has a committed offset
+     * @param uncommitted whether to read records of open and aborted transactions
      */
     TopicReader(
             String topic,
@@ -94,14 +94,20 @@ final class TopicReader {
         return isOutOfRange ? "" : interruption.message();
     }
 
-    /** People empty a topic by deleting it and making it anew. */
+    /**
+     * Whether the topic has been missing for too long. A short absence is normal: users empty a topic by recreating it.
+     */
     private boolean isGoneForGood() {
         if (!isGone) goneSince = System.nanoTime();
         isGone = true;
         return System.nanoTime() - goneSince > GONE_AT_MOST.toNanos();
     }
 
-    /** As a member of a group. @param reader reads until it has enough (true), or the node ends the stream */
+    /**
+     * Reads as a member of a group.
+     *
+     * @param reader creates the member that reads the stream
+     */
     @Nullable
     String readAs(
             AkkordClient client,
@@ -115,9 +121,9 @@ final class TopicReader {
         }
     }
 
-    /** A member of a group, of one stream. */
+    /** A group member that reads one stream. */
     interface Member {
-        /** @return whether enough was printed; false when the stream has ended before */
+        /** @return true if enough records were printed, false if the stream ended first */
         boolean readAll() throws InterruptedException;
     }
 
@@ -130,13 +136,13 @@ final class TopicReader {
         return closed;
     }
 
-    /** Ends reading. Any thread. */
+    /** Ends reading. Thread-safe. */
     synchronized void close() {
         closed = true;
         if (open != null) open.close();
     }
 
-    /** A topic that was made anew under its name is read from its beginning. */
+    /** Describes the topic. If it was recreated under the same name, reading restarts at its beginning. */
     private TopicDescription described(AkkordClient client) throws InterruptedException {
         TopicDescription described = client.call(
                         Methods.DESCRIBE_TOPIC,
@@ -177,7 +183,7 @@ final class TopicReader {
         return request.build();
     }
 
-    /** In partitions that were added while others were followed, all is new. */
+    /** Partitions that were added while following are read from their beginning. */
     private Start startOf(PartitionDescription partition) {
         int number = partition.getPartition();
         Long next = printer.positions().get(number);
@@ -189,7 +195,7 @@ final class TopicReader {
                         uncommitted
                                 ? partition.toBuilder().clearLastStableOffset().build()
                                 : partition));
-        // an offset that was there once may be gone later, when another one is as good
+        // remember a valid start offset, so that the reader can skip ahead if it is deleted later
         if (follow && from.hasOffset() && isIn(partition, from.getOffset()))
             printer.positions().put(number, from.getOffset());
         return from;
@@ -205,7 +211,7 @@ final class TopicReader {
                 && offset <= partition.getHighWatermark();
     }
 
-    /** The nearest offset to {@code next} that the partition has, and a word about what is missing. */
+    /** Returns the partition's offset nearest to {@code next}, and reports the missing records. */
     private long within(PartitionDescription partition, long next) {
         if (!partition.hasHighWatermark() || isIn(partition, next)) return next;
         long start = partition.getLogStartOffset();

@@ -4,10 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Offsets by partition, kept as ranges: what a member of a group has printed, and is not yet on record as read. */
+/** The offsets that a group member has printed but not yet committed, as ranges per partition. */
 final class UnconfirmedOffsets {
 
-    /** By partition and first offset, the offset after the last. */
+    /** By partition, maps the first offset of a range to its exclusive end. */
     private final Map<Integer, TreeMap<Long, Long>> ranges = new HashMap<>();
 
     void add(int partition, long offset) {
@@ -29,7 +29,7 @@ final class UnconfirmedOffsets {
         return known == null || known.isEmpty() ? 0 : known.lastEntry().getValue();
     }
 
-    /** From {@code first} to before {@code end} all is on record. */
+    /** Removes the committed offsets from {@code first} to the exclusive {@code end}. */
     void confirm(int partition, long first, long end) {
         TreeMap<Long, Long> known = ranges.get(partition);
         if (known == null) return;

@@ -51,7 +51,7 @@ final class WaitingRecords {
         this.err = err;
     }
 
-    /** For a reader that goes on: its stream is silent while records wait, so a thread of its own asks the node. */
+    /** Checks for waiting records on a separate thread, because the reader's stream is silent while they wait. */
     Watch watch(AkkordClient client) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "waiting-records");

@@ -76,7 +76,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** By topic and partition; not of those whose leader does not say. */
+    /** The end offsets by partition. Partitions whose leader does not report one are missing. */
     private Map<TopicPartition, Long> ends(AkkordClient client, DescribeGroupResponse group)
             throws InterruptedException {
         Map<TopicPartition, Long> ends = new HashMap<>();
@@ -136,7 +136,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
         table.print(out);
     }
 
-    /** Of a share group, several for each. */
+    /** The member ids by partition. In a share group a partition may have several. */
     private static Map<TopicPartition, String> readers(DescribeGroupResponse group) {
         Map<TopicPartition, String> readers = new HashMap<>();
         for (GroupMember member : group.getMembersList())

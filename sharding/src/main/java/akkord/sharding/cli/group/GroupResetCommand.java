@@ -105,7 +105,10 @@ final class GroupResetCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Of this topic, by partition; nothing where there is no such group and one is to be made. */
+    /**
+     * The group's committed offsets in this topic, by partition. Empty if the group does not exist and --create is
+     * given.
+     */
     private Map<Integer, Long> committed(AkkordClient client) throws InterruptedException {
         Map<Integer, Long> offsets = new HashMap<>();
         try {
@@ -140,7 +143,7 @@ final class GroupResetCommand implements Callable<Integer> {
         return Math.max(earliest, Math.min(latest, wanted(earliest, latest, from)));
     }
 
-    /** The end where no record is as late. */
+    /** The offset of the first record at or after the time; the end offset if there is none. */
     private long atTime(AkkordClient client, int partition, String time) throws InterruptedException {
         Start start = Start.newBuilder().setTimestampMs(millis(time)).build();
         FetchRequest request = FetchRequest.newBuilder()

@@ -9,9 +9,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A message of the gRPC services as one line of JSON: every field under its lowerCamelCase name, also when it
- * has its default value, so that a script need not ask; an optional one that is absent is null. Numbers are
- * numbers, maps are objects, bytes are Base64.
+ * Formats a gRPC message as one line of JSON. Every field appears under its lowerCamelCase name, even with its default
+ * value, so that scripts need no presence checks; an absent optional field is null. Numbers are numbers, maps are
+ * objects, bytes are Base64.
  */
 public final class MessageJson {
 
@@ -23,7 +23,7 @@ public final class MessageJson {
         return json.toString();
     }
 
-    /** Several messages as an array, an element a line. */
+    /** Formats messages as an array, one element per line. */
     public static String of(Collection<? extends Message> messages) {
         StringBuilder json = new StringBuilder("[");
         String separator = "";

@@ -3,7 +3,7 @@ package akkord.sharding.cli.output;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/** One line on the terminal that tells how far long work has come; nothing when nobody looks. */
+/** A line on the terminal that shows the progress of a long operation. Prints nothing unless {@code shown} is set. */
 public final class ProgressLine {
 
     private static final long EVERY_NANOS = 500_000_000;
@@ -43,7 +43,7 @@ public final class ProgressLine {
         return records;
     }
 
-    /** Takes the line away, so that what is printed next stands alone. */
+    /** Clears the line, so that the next output starts on an empty one. */
     public void end() {
         if (!dirty) return;
         terminal.print(CLEAR_LINE);

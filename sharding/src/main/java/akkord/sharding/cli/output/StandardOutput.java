@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
- * Where all commands print. Java's own print streams swallow what goes wrong; this one remembers it, so that half an answer
- * is never taken for a whole one. Text is UTF-8 whatever the locale says.
+ * The standard output of all commands. Java's print streams swallow I/O errors; this one remembers them, so that
+ * truncated output is never reported as success. Text is UTF-8 regardless of the locale.
  */
 public final class StandardOutput extends OutputStream {
 
@@ -27,7 +27,10 @@ public final class StandardOutput extends OutputStream {
     private final PrintWriter writer;
     private @Nullable IOException failure;
 
-    /** @param isPipe whether the target is one, asked after a failure: pipes fail only when nobody reads them any more */
+    /**
+     * @param isPipe whether the target is a pipe; checked after a failure, because a pipe fails only when its reader
+     *     has closed it
+     */
     StandardOutput(OutputStream target, BooleanSupplier isPipe) {
         this.target = target;
         this.isPipe = isPipe;
@@ -35,7 +38,7 @@ public final class StandardOutput extends OutputStream {
         this.writer = new PrintWriter(stream, false, StandardCharsets.UTF_8);
     }
 
-    /** The process's, behind {@link System#out}. To be called before any command line is made: each remembers that stream. */
+    /** Replaces {@link System#out}. Call it before creating any command line, because each one captures that stream. */
     public static StandardOutput install() {
         StandardOutput output =
                 new StandardOutput(new FileOutputStream(FileDescriptor.out), () -> Terminal.isPipe(Terminal.OUTPUT));
@@ -43,7 +46,7 @@ public final class StandardOutput extends OutputStream {
         return output;
     }
 
-    /** Answers {@code commandLine}, which prints here from now on. */
+    /** Directs the output of {@code commandLine} here and returns it. */
     public CommandLine serve(CommandLine commandLine) {
         return commandLine.setOut(writer);
     }
@@ -64,8 +67,8 @@ public final class StandardOutput extends OutputStream {
     }
 
     /**
-     * The exit code of a command that would end with {@code exitCode}: 1 if not all that it printed was written. A reader that
-     * went away, as {@code head} does, has what it wanted.
+     * Flushes and returns the final exit code: {@code exitCode}, or 1 if the output could not be written. A pipe closed
+     * by its reader, as by {@code head}, is not a failure.
      */
     public int end(int exitCode, PrintWriter err) {
         writer.flush();

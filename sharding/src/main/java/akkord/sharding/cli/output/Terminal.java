@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** What is at the other end of the standard streams: somebody who looks, a pipe, a file. */
+/** Detects whether the standard streams are connected to a terminal, a pipe or a file. */
 public final class Terminal {
 
     static final int OUTPUT = 1;
@@ -26,7 +26,7 @@ public final class Terminal {
         return target != null && (target.startsWith("pipe:") || target.startsWith("socket:"));
     }
 
-    /** Java tells only of input and output together; Linux tells of each. */
+    /** Uses {@code /proc} on Linux, because Java's console check covers only input and output together. */
     private static boolean isTerminal(int descriptor) {
         String target = target(descriptor);
         if (target == null) return System.console() != null;

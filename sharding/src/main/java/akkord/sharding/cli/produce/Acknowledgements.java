@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What became of the records that were sent. Filled by the connection's thread, read by the command's. */
+/**
+ * Tracks which sent records were acknowledged or refused. Updated by the connection's thread, read by the command's.
+ */
 final class Acknowledgements implements ProduceStream.Listener {
 
     private final @Nullable OutputStream report;
@@ -26,7 +28,7 @@ final class Acknowledgements implements ProduceStream.Listener {
     private @Nullable Failure failure;
     private @Nullable IOException reportFailure;
 
-    /** @param report gets a line {@code NUMBER PARTITION OFFSET} for every acknowledged record; null: nothing */
+    /** @param report gets a line {@code NUMBER PARTITION OFFSET} for every acknowledged record; null for no report */
     Acknowledgements(@Nullable OutputStream report) {
         this.report = report;
     }
@@ -37,7 +39,7 @@ final class Acknowledgements implements ProduceStream.Listener {
         StringBuilder lines = new StringBuilder();
         for (RecordPosition position : response.getPositionsList()) {
             answered++;
-            // without an error it was written, though it may not be known where
+            // without an error the record was written, even if its offset is unknown
             if (promised && position.getOffset() < 0 && response.hasError()) {
                 refused(answered);
                 continue;
@@ -73,7 +75,11 @@ final class Acknowledgements implements ProduceStream.Listener {
         }
     }
 
-    /** Writes what is left of the report. @return why not all of it could be written; null when it could */
+    /**
+     * Flushes the report.
+     *
+     * @return the write error, or null if there was none
+     */
     synchronized @Nullable IOException endReport() {
         try {
             if (report != null && reportFailure == null) report.flush();
@@ -83,7 +89,7 @@ final class Acknowledgements implements ProduceStream.Listener {
         return reportFailure;
     }
 
-    /** True once something was refused: then nothing more should be sent. */
+    /** True once a request was refused or the report failed. The caller should then stop sending. */
     synchronized boolean failed() {
         return failure != null || reportFailure != null;
     }

@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Files begin with a mark when some programs save them: a byte-order mark, which tells UTF-8 or UTF-16. It is no part of the
- * first line, and UTF-16 is made UTF-8, so that lines can be told apart. Without a mark every byte stays as it is.
+ * Handles the byte-order mark that some programs put at the start of a UTF-8 or UTF-16 file. The mark is dropped, and
+ * UTF-16 is converted to UTF-8 so that it can be split into lines. Input without a mark is left unchanged.
  */
 final class ByteOrderMarks {
 
@@ -23,11 +23,11 @@ final class ByteOrderMarks {
 
     private ByteOrderMarks() {}
 
-    /** @param remark told what was recognised, as the rest of a sentence that begins with the input's name */
+    /** @param remark receives the detected encoding, as the rest of a sentence that begins with the input's name */
     static InputStream strip(InputStream in, Consumer<String> remark) throws IOException {
         byte[] start = new byte[UTF_8_MARK.length];
         int length = 0;
-        // no further than the bytes may be a mark: who types a line waits for its answer
+        // read only while the bytes can still be a mark, so that a short interactive line does not block here
         while (length < start.length && mayBecomeAMark(start, length)) {
             int read = in.read(start, length, 1);
             if (read < 0) break;
@@ -60,7 +60,7 @@ final class ByteOrderMarks {
         return new RecodingStream(new JoinedStream(behindMark, in), charset);
     }
 
-    /** One after the other; tells what is available of both, which {@link java.io.SequenceInputStream} does not. */
+    /** Concatenates two streams. Unlike {@link java.io.SequenceInputStream}, it reports the available bytes of both. */
     private static final class JoinedStream extends InputStream {
         private final InputStream first;
         private final InputStream second;
@@ -93,7 +93,7 @@ final class ByteOrderMarks {
         }
     }
 
-    /** UTF-16 as UTF-8. */
+    /** Converts UTF-16 to UTF-8. */
     private static final class RecodingStream extends InputStream {
         private static final int CHARS = 64 << 10;
 
@@ -104,7 +104,7 @@ final class ByteOrderMarks {
 
         RecodingStream(InputStream in, Charset charset) {
             this.in = in;
-            // refuses what is no text, instead of putting question marks in its place
+            // an explicit decoder fails on malformed input instead of replacing it
             this.reader = new InputStreamReader(in, charset.newDecoder());
         }
 

@@ -12,21 +12,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The files that a command reads one after the other, and which line of which of them a record was. */
+/** The input files of a command. Maps a record's number to its file and line. */
 final class InputFiles {
 
     private static final String STANDARD_INPUT = "-";
 
     private final List<String> names;
 
-    /** By the number of its first record, from 1; of the files that were begun. */
+    /** The names of the files opened so far, by the number of their first record (from 1). */
     private final TreeMap<Long, String> begun = new TreeMap<>();
 
     /**
-     * Looks at all of them, so that a wrong name is noticed before anything is sent.
+     * Checks all files, so that a wrong name is noticed before anything is sent.
      *
-     * @param names empty: standard input, as {@code -} is
-     * @throws CommandFailedException one cannot be read
+     * @param names empty or {@code -} for standard input
+     * @throws CommandFailedException if a file cannot be read
      */
     InputFiles(List<String> names) {
         this.names = names.isEmpty() ? List.of(STANDARD_INPUT) : List.copyOf(names);
@@ -56,7 +56,7 @@ final class InputFiles {
         return System.in instanceof java.io.BufferedInputStream ? new FileInputStream(FileDescriptor.in) : System.in;
     }
 
-    /** {@code orders.txt, line 12}, or {@code Line 12} of standard input. Any thread. */
+    /** Formats a record's origin: {@code orders.txt, line 12}, or {@code Line 12} for standard input. Thread-safe. */
     synchronized String line(long record) {
         Map.Entry<Long, String> file = begun.floorEntry(record);
         if (file == null) return "Line " + record;

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lines of a stream as bytes, whatever they are; a line ends at a newline (which is no part of it) or
- * at the end of the stream. Lines share the buffer they were read into: nothing is copied but what straddles
- * two buffers. Of text whose lines all end as Windows ends them, the carriage return is no part of a line either.
+ * Splits a stream into lines of raw bytes. A line ends at a newline (which is dropped) or at the end of the stream.
+ * Lines share the read buffer: only a line that straddles two buffers is copied. In text with Windows line endings the
+ * carriage return is dropped too.
  */
 final class LineReader {
 
@@ -31,8 +31,8 @@ final class LineReader {
     private boolean atEnd;
 
     /**
-     * @param beforeWaiting run whenever the next read may block for long: the moment to send what has gathered
-     * @param remark told when carriage returns are left out; null: every byte counts
+     * @param beforeWaiting runs before a read that may block, so that the caller can send its batch
+     * @param remark notified when carriage returns are dropped; null keeps every byte
      */
     LineReader(InputStream in, int chunkBytes, Runnable beforeWaiting, @Nullable Consumer<String> remark) {
         this.in = in;
@@ -60,7 +60,7 @@ final class LineReader {
         }
     }
 
-    /** At the first newline: what has been read by then tells what the rest is like. */
+    /** At the first newline, decides from the bytes read so far whether the input has Windows line endings. */
     private void begin() {
         isBegun = true;
         if (remark == null) return;

@@ -212,7 +212,10 @@ public final class ProduceCommand implements Callable<Integer> {
         run.finish();
     }
 
-    /** What the topic takes; one that is yet to be made says so when it refuses. */
+    /**
+     * The topic's {@code max.message.bytes}. Unlimited if the topic does not exist yet; the node enforces the limit
+     * then.
+     */
     private long batchBytesMax(AkkordClient client, ProduceRun run) throws InterruptedException {
         DescribeTopicRequest describe =
                 DescribeTopicRequest.newBuilder().setName(topic).build();

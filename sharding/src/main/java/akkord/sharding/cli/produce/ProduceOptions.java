@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The words of {@code akkord produce} for what the protocol has numbers for. */
+/** Converters for the option values of {@code akkord produce}. */
 final class ProduceOptions {
 
     private ProduceOptions() {}

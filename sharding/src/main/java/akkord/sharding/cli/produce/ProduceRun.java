@@ -13,15 +13,15 @@ import java.time.Duration;
 import java.util.function.LongFunction;
 
 /**
- * Gathers records into requests, sends them, and ends in one of two ways: everything acknowledged, or a
- * sentence that says how much was. Thread-safe, because an interrupt ends it from another thread.
+ * Batches records into requests and sends them. It ends with all records acknowledged, or with an error that says how
+ * many were. Thread-safe, because an interrupt ends it from another thread.
  */
 final class ProduceRun {
 
-    /** Above the time a node may take to acknowledge, which each request carries. */
+    /** Longer than the acknowledgement timeout of a request. */
     private static final Duration FINISH_WITHIN = Duration.ofSeconds(60);
 
-    /** What a record takes in a request besides itself: also one without a key and a value is something to send. */
+    /** The overhead per record in a request, so that records without key and value also fill a batch. */
     private static final int RECORD_BYTES = 2;
 
     private final RequestStream stream;
@@ -35,9 +35,9 @@ final class ProduceRun {
     private boolean finished;
 
     /**
-     * @param template everything of a request but its records
-     * @param batchBytes about what a request carries
-     * @param lineOf where a record came from, by its number from 1
+     * @param template a request without records
+     * @param batchBytes the approximate size of a request
+     * @param lineOf formats a record's origin, given its number (from 1)
      */
     ProduceRun(
             RequestStream stream,
@@ -55,7 +55,7 @@ final class ProduceRun {
         this.batch = template.toBuilder();
     }
 
-    /** False when the run has ended or failed, so that reading on makes no sense. */
+    /** Returns false if the run has ended or failed; the caller should then stop reading. */
     synchronized boolean add(NewRecord record) throws InterruptedException {
         if (finished || acknowledgements.failed()) return false;
         int size = record.getSerializedSize() + RECORD_BYTES;
@@ -66,7 +66,7 @@ final class ProduceRun {
         return true;
     }
 
-    /** Sends what has gathered. */
+    /** Sends the current batch. */
     synchronized void flush() {
         if (finished || acknowledgements.failed()) return;
         try {
@@ -111,25 +111,28 @@ final class ProduceRun {
                     "Cannot write the report: " + unreported.getMessage() + ". " + acknowledged() + ".");
     }
 
-    /** Where nothing was acknowledged before, it was not for its place that a record was refused. */
+    /**
+     * The file and line of the first refused record. Empty if it is the very first record: the cause is then not
+     * specific to a line.
+     */
     private String placeOfFirstRefused() {
         long first = acknowledgements.firstRefused();
         return first > 1 ? lineOf.apply(first) + ": " : "";
     }
 
     /**
-     * Ends the run in order, because the input cannot be read on.
+     * Finishes the run after an input error.
      *
-     * @param why a sentence
-     * @return what to tell: that sentence, and how much was acknowledged
-     * @throws CommandFailedException something that came before was refused
+     * @param why the error message
+     * @return an exception with that message and the number of acknowledged records
+     * @throws CommandFailedException if an earlier record was refused
      */
     CommandFailedException endedBy(String why) throws InterruptedException {
         finish();
         return new CommandFailedException(why + " " + acknowledged() + ".");
     }
 
-    /** Nothing has been sent. */
+    /** Ends a run that failed before anything was sent. */
     CommandFailedException notBegun(ServerRefusedException why) {
         finished = true;
         return new CommandFailedException(why.getMessage() + " " + acknowledged() + ".");

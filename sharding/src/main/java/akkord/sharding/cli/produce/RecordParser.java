@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a record of a line.
+ * Parses a line into a record.
  *
- * @param separator ends the key; null when lines have no keys
- * @param nullMarker a key or value that is exactly this is absent; null when none is
- * @param headers given to every record
- * @param batchBytesMax what the topic takes at most
+ * @param separator ends the key; null if lines have no keys
+ * @param nullMarker a key or value equal to this is absent; null for no marker
+ * @param headers added to every record
+ * @param batchBytesMax the topic's batch size limit
  */
 record RecordParser(
         @Nullable ByteString separator, @Nullable ByteString nullMarker, List<Header> headers, long batchBytesMax) {

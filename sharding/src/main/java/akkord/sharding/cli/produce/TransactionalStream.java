@@ -24,8 +24,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes everything in one transaction. Since nothing is written twice by being sent again, it goes on with another node when
- * its own goes away.
+ * Writes all records in one transaction. Resent requests are deduplicated, so it fails over to another node when its
+ * own goes away.
  */
 final class TransactionalStream implements RequestStream, AutoCloseable {
 
@@ -34,7 +34,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
             "Whether the transaction was committed is not known: see whether its records"
                     + " can be read before you write them again.";
 
-    /** Another node coordinates soon when one is lost; where none can, that should be heard before long. */
+    /** Long enough for a coordinator failover, and short enough to report a lasting outage soon. */
     private static final Duration BEGIN_WITHIN = Duration.ofSeconds(15);
 
     private final Servers servers;
@@ -46,7 +46,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
     private ProduceStream stream;
     private Transaction transaction;
     private boolean isOver;
-    /** A commit was asked for, and its answer is lost. */
+    /** A commit request was sent and its response was lost. */
     private boolean mayBeCommitted;
 
     private TransactionalStream(
@@ -63,13 +63,13 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
         this.stream = node.produceStream(this::answered);
     }
 
-    /** @param timeout after which the node aborts it by itself */
+    /** @param timeout the transaction timeout, after which the node aborts it */
     static TransactionalStream begin(
             Servers servers, String transactionalId, Duration timeout, ProduceStream.Listener listener)
             throws InterruptedException {
         BeginTransactionRequest begin = BeginTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
-                // so that an attempt which a slow node delivers late does not fence this producer
+                // keeps an earlier attempt that a slow node delivers late from fencing this producer
                 .setSender(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
                 .setTimeoutMs((int) timeout.toMillis())
                 .build();
@@ -125,7 +125,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
         }
     }
 
-    /** Sends again what was not answered: what of it was written is known there. */
+    /** Connects to another node and resends the unanswered requests. Those already written are deduplicated. */
     private void goOn(ServerRefusedException lost) throws InterruptedException {
         ServerRefusedException why = lost;
         while (true) {
@@ -176,17 +176,23 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
         }
     }
 
-    /** Whether its coordinator has answered: this call has done nothing. */
+    /** Whether the coordinator refused the call, which then had no effect. */
     private static boolean isRefusal(ServerRefusedException why) {
         return why.code() == Status.Code.FAILED_PRECONDITION;
     }
 
-    /** Whoever has interrupted the command has been told, and nothing is to be added to that. */
+    /**
+     * Blocks until the JVM exits. The interrupt hook has already printed the outcome, and no other message may follow.
+     */
     private static void awaitEndOfProcess() throws InterruptedException {
         new CountDownLatch(1).await();
     }
 
-    /** After a failure. @return what to tell: why, and what has become of the records; null: it was committed all the same */
+    /**
+     * Aborts after a failure.
+     *
+     * @return an exception with the cause and the outcome; null if the transaction was committed after all
+     */
     @Nullable
     CommandFailedException failed(RuntimeException why) throws InterruptedException {
         synchronized (ending) {
@@ -198,7 +204,11 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
         }
     }
 
-    /** Any thread. @return a sentence that says what has become of the records */
+    /**
+     * Aborts the transaction. Thread-safe.
+     *
+     * @return a sentence that describes the outcome
+     */
     String abort() {
         AbortTransactionRequest abort =
                 AbortTransactionRequest.newBuilder().setTransaction(latest()).build();
@@ -221,7 +231,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
         }
     }
 
-    /** Who commits what is committed hears so again. */
+    /** Repeats the commit, which succeeds if the transaction is already committed. */
     private boolean isCommitted() {
         try {
             end(

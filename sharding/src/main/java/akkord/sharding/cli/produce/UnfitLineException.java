@@ -1,6 +1,6 @@
 package akkord.sharding.cli.produce;
 
-/** No record can be made of a line. The message is a sentence without its subject, the line's place. */
+/** A line cannot be parsed into a record. The caller prefixes the message with the file and line number. */
 final class UnfitLineException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

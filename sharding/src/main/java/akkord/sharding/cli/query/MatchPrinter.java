@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Prints what a query finds, at once, and a line in between that tells how far it is. */
+/** Prints a query's matches as they arrive, with a progress line in between. */
 final class MatchPrinter {
 
     private static final int BUFFER_BYTES = 64 << 10;
@@ -38,7 +38,10 @@ final class MatchPrinter {
     private boolean dirty;
     private long shownNanos = System.nanoTime();
 
-    /** @param formats by topic @param shown whether somebody looks at the progress */
+    /**
+     * @param formats the record format by topic
+     * @param shown whether to show the progress
+     */
     MatchPrinter(PrintStream console, PrintWriter err, Function<String, RecordFormat> formats, boolean shown) {
         this.console = console;
         this.out = new BufferedOutputStream(console, BUFFER_BYTES);
@@ -47,7 +50,11 @@ final class MatchPrinter {
         this.shown = shown;
     }
 
-    /** Until the query ends, or nobody reads any more. @return whether all of it could be looked through */
+    /**
+     * Prints until the query ends or the output is closed.
+     *
+     * @return false if some of the data could not be searched
+     */
     boolean printAll(AnswerStream<QueryRequest, QueryResponse> answers) throws InterruptedException {
         for (QueryResponse answer = answers.next(); answer != null; answer = answers.next()) {
             if (answer.getRecordsCount() > 0) print(answer);
@@ -111,7 +118,7 @@ final class MatchPrinter {
         return Quantities.size(bytesRead) + " read, " + Quantities.size(bytesSkipped) + " passed over by indexes";
     }
 
-    /** Takes the line away, so that what is printed next stands alone. */
+    /** Clears the progress line, so that the next output starts on an empty one. */
     void end() {
         if (!dirty) return;
         err.print(CLEAR_LINE);

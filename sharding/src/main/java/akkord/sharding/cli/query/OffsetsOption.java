@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Offsets as {@code 5..9}, {@code 5..}, {@code ..9} or {@code 5}; both ends belong to them. @param to the last one */
+/** An inclusive offset range: {@code 5..9}, {@code 5..}, {@code ..9} or {@code 5}. */
 record OffsetsOption(long from, long to) {
 
     private static final Pattern RANGE = Pattern.compile("(\\d{0,18})\\.\\.(\\d{0,18})");

@@ -1,4 +1,4 @@
-/** {@code akkord query}: has the nodes look for records, and prints them in the formats of {@code consume}. */
+/** {@code akkord query}: searches for records on the nodes, and prints them in the formats of {@code consume}. */
 @NullMarked
 package akkord.sharding.cli.query;
 

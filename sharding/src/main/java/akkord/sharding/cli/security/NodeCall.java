@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What these commands share: one call to a node, and its answer for people or for programs. */
+/** Shared by the security commands: makes one call to a node and prints the response as text or JSON. */
 @Command
 final class NodeCall {
     @Mixin

@@ -86,7 +86,7 @@ public final class QuotaCommand {
         return String.join(", ", parts);
     }
 
-    /** Not --user and --client-id: those say who runs the command. */
+    /** The entity that a quota applies to. --user and --client-id cannot be used: they identify the caller. */
     @Command
     static final class Holder {
         @Option(

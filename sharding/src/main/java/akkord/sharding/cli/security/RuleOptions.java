@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that name ACLs: one for each operation on each resource that it can be done to. */
+/** The arguments that specify ACLs: one ACL for each operation on each resource that supports it. */
 @Command
 final class RuleOptions {
     @Parameters(index = "0", paramLabel = "USER", description = "A user's name, or '*' for everybody.")
