@@ -73,7 +73,7 @@ public final class StopCommand implements Callable<Integer> {
                                 + " runs on another machine or in another container (its process is "
                                 + pid.getAsLong() + "): stop it there."));
         } catch (IOException e) {
-            throw new CommandFailedException("Cannot tell who uses " + folder + ": " + e.getMessage());
+            throw new CommandFailedException("Cannot tell which process uses " + folder + ": " + e.getMessage());
         }
         throw new CommandFailedException("No node uses " + folder + ".");
     }

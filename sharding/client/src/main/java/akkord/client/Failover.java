@@ -46,7 +46,7 @@ final class Failover implements AutoCloseable {
     }
 
     /** Refreshes the node list if that is due. Call it only where an interrupt loses no data. */
-    void keepUp() throws InterruptedException {
+    void refreshNodes() throws InterruptedException {
         if (node == null || !learnAgain.isOver()) return;
         try {
             servers.learn(node);
@@ -58,7 +58,7 @@ final class Failover implements AutoCloseable {
 
     /** Makes a call with retries, so the call must be safe to repeat. */
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
-        keepUp();
+        refreshNodes();
         while (true) {
             try {
                 R answer = node().call(method, request);

@@ -71,7 +71,7 @@ public final class GroupConsumer implements AutoCloseable {
      */
     public boolean commit() throws InterruptedException {
         if (!uncommitted.isEmpty())
-            member.say(ConsumeRequest.newBuilder()
+            member.send(ConsumeRequest.newBuilder()
                     .setCommit(CommitPositions.newBuilder()
                             .setGeneration(assigned.getGeneration())
                             .addAllPositions(uncommitted.values())));
@@ -97,7 +97,7 @@ public final class GroupConsumer implements AutoCloseable {
 
     private void release() {
         losePartitions();
-        member.say(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
+        member.send(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
     }
 
     private void losePartitions() {

@@ -48,7 +48,7 @@ final class MemberStream implements AutoCloseable {
     ConsumeResponse poll(Deadline deadline) throws InterruptedException {
         if (!backlog.isEmpty()) return backlog.remove();
         do {
-            cluster.keepUp();
+            cluster.refreshNodes();
             try {
                 if (stream == null) stream = cluster.node().consume(join);
                 ConsumeResponse answer = Failover.pollAnswer(stream, deadline.leftNanos());
@@ -89,7 +89,7 @@ final class MemberStream implements AutoCloseable {
         return answer;
     }
 
-    void say(ConsumeRequest.Builder request) {
+    void send(ConsumeRequest.Builder request) {
         if (stream == null) return;
         if (request.hasCommit() || request.hasAcknowledge()) unansweredCommits++;
         stream.say(request.build());

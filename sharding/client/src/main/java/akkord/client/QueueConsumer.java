@@ -124,7 +124,7 @@ public final class QueueConsumer implements AutoCloseable {
             range.setLastOffset(record.offset());
         }
         unsent.clear();
-        if (range != null) member.say(ConsumeRequest.newBuilder().setAcknowledge(ranges));
+        if (range != null) member.send(ConsumeRequest.newBuilder().setAcknowledge(ranges));
         return !hadStale;
     }
 

@@ -59,7 +59,7 @@ final class RoundWriter {
     /** @throws ServerRefusedException the failure of the records whose futures are not yet completed */
     void write(List<PendingRecord> round) throws InterruptedException {
         checkTransaction();
-        cluster.keepUp();
+        cluster.refreshNodes();
         Map<Destination, List<PendingRecord>> open = new LinkedHashMap<>();
         for (PendingRecord pending : round)
             open.computeIfAbsent(pending.record().destination(), any -> new ArrayList<>())

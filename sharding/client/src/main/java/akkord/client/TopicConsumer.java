@@ -66,7 +66,7 @@ public final class TopicConsumer implements AutoCloseable {
     public List<ConsumerRecord> poll(Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         do {
-            cluster.keepUp();
+            cluster.refreshNodes();
             try {
                 if (stream == null) stream = openStream();
                 FetchResponse answer = Failover.pollAnswer(stream, Math.min(deadline.leftNanos(), refresh.leftNanos()));

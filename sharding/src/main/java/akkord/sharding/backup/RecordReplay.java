@@ -110,7 +110,7 @@ final class RecordReplay implements AutoCloseable {
         }
         long offset = response.getPositions(0).getOffset();
         if (offset >= 0 && offset != sent.getCorrelationId())
-            failure.compareAndSet(null, "Somebody else writes to " + partition + ": stop its producers.");
+            failure.compareAndSet(null, "Another client writes to " + partition + ": stop its producers.");
     }
 
     /** Waits until all in-sync replicas have all records. */

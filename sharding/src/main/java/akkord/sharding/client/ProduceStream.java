@@ -94,7 +94,7 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
             synchronized (ProduceStream.this) {
                 request = unanswered.poll();
                 if (request == null) {
-                    call.cancel("an answer to nothing", null);
+                    call.cancel("a response without a request", null);
                     return;
                 }
             }

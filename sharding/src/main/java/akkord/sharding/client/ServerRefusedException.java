@@ -11,7 +11,7 @@ public final class ServerRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** The text that gRPC puts before the debug data of a peer that reports a protocol error. */
-    private static final String FAREWELL = "PROTOCOL_ERROR, debug data: ";
+    private static final String PROTOCOL_ERROR_PREFIX = "PROTOCOL_ERROR, debug data: ";
 
     private static final Pattern HUNG_UP =
             Pattern.compile("Network closed for unknown reason|Connection reset|Broken pipe");
@@ -58,9 +58,10 @@ public final class ServerRefusedException extends RuntimeException {
             return "The port " + server + " speaks TLS, and this client does not.";
 
         // the reply of a port that speaks another protocol, such as Kafka's
-        int told = description.indexOf(FAREWELL);
-        if (told >= 0)
-            return "There is no gRPC at " + server + ": " + description.substring(told + FAREWELL.length()) + ".";
+        int at = description.indexOf(PROTOCOL_ERROR_PREFIX);
+        if (at >= 0)
+            return "There is no gRPC at " + server + ": " + description.substring(at + PROTOCOL_ERROR_PREFIX.length())
+                    + ".";
         return switch (status.getCode()) {
             case UNIMPLEMENTED -> "What listens at " + server + " does not offer this (" + description + ").";
             case DEADLINE_EXCEEDED -> "No answer from " + server + " in time (" + description + ").";

@@ -41,8 +41,8 @@ public final class Servers {
     private boolean remarked;
     private long lastRemark;
 
-    public Servers(List<ServerAddress> told, Function<ServerAddress, AkkordClient> connect) {
-        this.known = new LinkedHashSet<>(told);
+    public Servers(List<ServerAddress> initial, Function<ServerAddress, AkkordClient> connect) {
+        this.known = new LinkedHashSet<>(initial);
         this.connect = connect;
     }
 
@@ -93,7 +93,7 @@ public final class Servers {
                 why = conversation.with(present);
             } catch (ServerRefusedException lost) {
                 if (isEnded()) return;
-                if (!mayGoOn(lost)) throw lost;
+                if (!canFailOver(lost)) throw lost;
                 why = String.valueOf(lost.getMessage());
             }
             if (why == null || isEnded()) return;
@@ -147,7 +147,7 @@ public final class Servers {
 
     /** Closes {@code lost} and waits for a node that responds. Rethrows {@code why} if failover cannot help. */
     public AkkordClient instead(AkkordClient lost, ServerRefusedException why) throws InterruptedException {
-        if (!mayGoOn(why)) throw why;
+        if (!canFailOver(why)) throw why;
         lost.close();
         askLast(lost.server());
         AkkordClient next = search();
@@ -159,7 +159,7 @@ public final class Servers {
      * UNAUTHENTICATED is retried because a stream ends when its token expires. The reconnect uses the current
      * credentials, and fails if those are invalid too.
      */
-    private static boolean mayGoOn(ServerRefusedException why) {
+    private static boolean canFailOver(ServerRefusedException why) {
         return isAway(why) || why.code() == Status.Code.UNAUTHENTICATED;
     }
 

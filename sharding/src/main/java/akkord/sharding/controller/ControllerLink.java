@@ -32,18 +32,18 @@ public final class ControllerLink implements ControllerAccess {
     private final Duration askTimeout;
     private final int waitingMax;
     private final int askedMax;
-    private final List<CompletableFuture<Reign>> waiting = new ArrayList<>();
+    private final List<CompletableFuture<Tenure>> waiting = new ArrayList<>();
     private final List<Consumer<ActorRef<ControllerCommand>>> listeners = new ArrayList<>();
     private final List<LongConsumer> versionListeners = new ArrayList<>();
 
     /** The pending requests, each with the tenure of the controller it was sent to. */
-    private final Map<CompletableFuture<?>, Reign> asked = new ConcurrentHashMap<>();
+    private final Map<CompletableFuture<?>, Tenure> pending = new ConcurrentHashMap<>();
 
-    private @Nullable Reign present;
-    private long reigns;
+    private @Nullable Tenure present;
+    private long tenures;
 
     /** A period during which one controller is known without interruption. */
-    private record Reign(ActorRef<ControllerCommand> controller, long number) {}
+    private record Tenure(ActorRef<ControllerCommand> controller, long number) {}
 
     /**
      * @param waitingMax the limit of requests that wait for a controller
@@ -59,14 +59,14 @@ public final class ControllerLink implements ControllerAccess {
     @Override
     public <R> CompletionStage<R> ask(Function<ActorRef<R>, ControllerCommand> command) {
         long deadlineNanos = System.nanoTime() + askTimeout.toNanos();
-        return presentOrNext().thenCompose(reign -> {
-            if (asked.size() >= askedMax) return tooMany();
+        return presentOrNext().thenCompose(tenure -> {
+            if (pending.size() >= askedMax) return tooMany();
             Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
-            CompletableFuture<R> answer = Asks.ask(system, reign.controller(), left, command);
-            asked.put(answer, reign);
+            CompletableFuture<R> answer = Asks.ask(system, tenure.controller(), left, command);
+            pending.put(answer, tenure);
             // if the tenure ended before the put above, this request was not failed with the others
-            if (!isPresent(reign)) lose(answer);
-            return answer.whenComplete((reply, failure) -> asked.remove(answer));
+            if (!isPresent(tenure)) lose(answer);
+            return answer.whenComplete((reply, failure) -> pending.remove(answer));
         });
     }
 
@@ -75,14 +75,14 @@ public final class ControllerLink implements ControllerAccess {
                 ErrorCode.NOT_CONTROLLER, "too many requests wait for the cluster's controller already; try again"));
     }
 
-    private synchronized boolean isPresent(Reign reign) {
-        return reign.equals(present);
+    private synchronized boolean isPresent(Tenure tenure) {
+        return tenure.equals(present);
     }
 
     /** Fails the requests sent to a lost controller, which would otherwise wait for their timeout. */
-    private void failThoseWhoAsked(Reign ended) {
-        asked.forEach((answer, reign) -> {
-            if (reign.equals(ended)) lose(answer);
+    private void failPendingRequests(Tenure ended) {
+        pending.forEach((answer, tenure) -> {
+            if (tenure.equals(ended)) lose(answer);
         });
     }
 
@@ -95,7 +95,7 @@ public final class ControllerLink implements ControllerAccess {
 
     /** Calls {@code listener} with the present controller, if there is one, and with every later one. */
     public void listen(Consumer<ActorRef<ControllerCommand>> listener) {
-        Reign now;
+        Tenure now;
         synchronized (this) {
             listeners.add(listener);
             now = present;
@@ -109,45 +109,45 @@ public final class ControllerLink implements ControllerAccess {
     }
 
     void imageIsAtLeast(long version) {
-        List<LongConsumer> told;
+        List<LongConsumer> toNotify;
         synchronized (this) {
-            told = List.copyOf(versionListeners);
+            toNotify = List.copyOf(versionListeners);
         }
-        told.forEach(listener -> listener.accept(version));
+        toNotify.forEach(listener -> listener.accept(version));
     }
 
     /** Makes {@code ref} the current controller. */
     void found(ActorRef<ControllerCommand> ref) {
-        Reign former;
-        Reign begun;
-        List<CompletableFuture<Reign>> served;
-        List<Consumer<ActorRef<ControllerCommand>>> told;
+        Tenure former;
+        Tenure begun;
+        List<CompletableFuture<Tenure>> served;
+        List<Consumer<ActorRef<ControllerCommand>>> toNotify;
         synchronized (this) {
             former = present;
             if (former != null && ref.equals(former.controller())) return;
-            begun = new Reign(ref, reigns++);
+            begun = new Tenure(ref, tenures++);
             present = begun;
             served = List.copyOf(waiting);
-            told = List.copyOf(listeners);
+            toNotify = List.copyOf(listeners);
         }
-        if (former != null) failThoseWhoAsked(former);
+        if (former != null) failPendingRequests(former);
         served.forEach(waiter -> waiter.complete(begun));
-        told.forEach(listener -> listener.accept(ref));
+        toNotify.forEach(listener -> listener.accept(ref));
     }
 
     /** Clears the current controller if it is {@code ref}. */
     void lost(ActorRef<ControllerCommand> ref) {
-        Reign ended;
+        Tenure ended;
         synchronized (this) {
             ended = present;
             if (ended == null || !ref.equals(ended.controller())) return;
             present = null;
         }
-        failThoseWhoAsked(ended);
+        failPendingRequests(ended);
     }
 
-    private CompletionStage<Reign> presentOrNext() {
-        CompletableFuture<Reign> waiter = new CompletableFuture<>();
+    private CompletionStage<Tenure> presentOrNext() {
+        CompletableFuture<Tenure> waiter = new CompletableFuture<>();
         synchronized (this) {
             if (present != null) return CompletableFuture.completedFuture(present);
             if (waiting.size() >= waitingMax)

@@ -51,7 +51,7 @@ public final class FailureReporter {
     public sealed interface Command {}
 
     /** Notifications from the node. After {@code CONTROLLER_FOUND} all current suspicions are reported again. */
-    public enum News implements Command {
+    public enum Notification implements Command {
         CONTROLLER_FOUND,
         IMAGE_CHANGED,
         /** This node is stopping and no longer reports itself as up. */
@@ -86,7 +86,7 @@ public final class FailureReporter {
      *     it
      * @param lease the lease of this node's partition leaders, which the reporter renews
      */
-    public record Surroundings(
+    public record Dependencies(
             NodeImage self,
             ControllerAccess controller,
             MetadataCache cache,
@@ -103,7 +103,7 @@ public final class FailureReporter {
 
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
-    private final Surroundings around;
+    private final Dependencies dependencies;
     private final FailoverSettings settings;
     private final Cluster cluster;
     private final Suspicions suspicions = new Suspicions();
@@ -121,20 +121,20 @@ public final class FailureReporter {
     private FailureReporter(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            Surroundings around,
+            Dependencies dependencies,
             FailoverSettings settings) {
         this.context = context;
         this.timers = timers;
-        this.around = around;
+        this.dependencies = dependencies;
         this.settings = settings;
         this.cluster = Cluster.get(context.getSystem());
         this.contact = new MajorityContact(votes(cluster.selfMember()));
         this.leaseRules = new LeaseRules(votes(cluster.selfMember()), settings.lease(), PeerWatch.nowMillis());
     }
 
-    public static Behavior<Command> create(Surroundings around, FailoverSettings settings) {
-        return Behaviors.supervise(Behaviors.<Command>setup(context ->
-                        Behaviors.withTimers(timers -> new FailureReporter(context, timers, around, settings).begin())))
+    public static Behavior<Command> create(Dependencies dependencies, FailoverSettings settings) {
+        return Behaviors.supervise(Behaviors.<Command>setup(context -> Behaviors.withTimers(
+                        timers -> new FailureReporter(context, timers, dependencies, settings).begin())))
                 .onFailure(SupervisorStrategy.resume());
     }
 
@@ -150,12 +150,12 @@ public final class FailureReporter {
                 .onMessageEquals(Tick.RENEW_LEASE, this::renewLease)
                 .onMessage(ReportOutcome.class, this::onReportOutcome)
                 .onMessage(RegistrationOutcome.class, this::onRegistrationOutcome)
-                .onMessageEquals(News.CONTROLLER_FOUND, this::reportAll)
+                .onMessageEquals(Notification.CONTROLLER_FOUND, this::reportAll)
                 .onMessageEquals(Tick.REPORT_AGAIN, this::reportAll)
-                .onMessageEquals(News.IMAGE_CHANGED, this::onImage)
+                .onMessageEquals(Notification.IMAGE_CHANGED, this::onImage)
                 .onMessageEquals(Tick.RETURN, this::onReturn)
                 .onMessageEquals(Tick.LOOK_FOR_ABSENT, this::onLookForAbsent)
-                .onMessageEquals(News.STOPPING, this::onStopping)
+                .onMessageEquals(Notification.STOPPING, this::onStopping)
                 .build();
     }
 
@@ -164,10 +164,10 @@ public final class FailureReporter {
      * pause sees all the others as unreachable.
      */
     private Behavior<Command> onMembershipEvent(ClusterDomainEvent event) {
-        if (!takesPart()) return Behaviors.same();
+        if (!isActiveMember()) return Behaviors.same();
         if (event instanceof MemberUp up) return onUp(up.member());
-        if (event instanceof MemberExited exited) return akkaSays(exited.member(), NodeStatus.LEAVING);
-        if (event instanceof MemberDowned downed) return akkaSays(downed.member(), NodeStatus.DOWN);
+        if (event instanceof MemberExited exited) return membershipChanged(exited.member(), NodeStatus.LEAVING);
+        if (event instanceof MemberDowned downed) return membershipChanged(downed.member(), NodeStatus.DOWN);
         if (event instanceof MemberRemoved removed) {
             ActorRef<PeerWatch.Command> watch = watches.remove(removed.member().address());
             if (watch != null) context.stop(watch);
@@ -175,21 +175,21 @@ public final class FailureReporter {
                 announceCutOff(contact.removed(node));
                 leaseRules.removed(node);
             });
-            return akkaSays(removed.member(), NodeStatus.DOWN);
+            return membershipChanged(removed.member(), NodeStatus.DOWN);
         }
         return Behaviors.same();
     }
 
     /** False once this node is leaving or downed, because Akka then reports all other members as removed. */
-    private boolean takesPart() {
+    private boolean isActiveMember() {
         MemberStatus self = cluster.selfMember().status();
         return !stopping && (self.equals(MemberStatus.up()) || self.equals(MemberStatus.weaklyUp()));
     }
 
     private Behavior<Command> onUp(Member member) {
-        int node = NodeRole.nodeId(member).orElse(around.nodeId());
-        if (node == around.nodeId()) return Behaviors.same();
-        suspicions.begunAnew(node);
+        int node = NodeRole.nodeId(member).orElse(dependencies.nodeId());
+        if (node == dependencies.nodeId()) return Behaviors.same();
+        suspicions.rejoined(node);
         silentSinceNanos.remove(node);
         if (votes(member)) {
             announceCutOff(contact.added(node));
@@ -214,13 +214,16 @@ public final class FailureReporter {
     }
 
     private Behavior<Command> renewLease() {
-        around.lease().renew(leaseRules.confirmedAt(around.cache().image().version(), PeerWatch.nowMillis()));
+        dependencies
+                .lease()
+                .renew(leaseRules.confirmedAt(dependencies.cache().image().version(), PeerWatch.nowMillis()));
         return Behaviors.same();
     }
 
-    private Behavior<Command> akkaSays(Member member, NodeStatus status) {
-        int node = NodeRole.nodeId(member).orElse(around.nodeId());
-        if (node != around.nodeId()) suspicions.akkaSays(node, status).ifPresent(this::report);
+    private Behavior<Command> membershipChanged(Member member, NodeStatus status) {
+        int node = NodeRole.nodeId(member).orElse(dependencies.nodeId());
+        if (node != dependencies.nodeId())
+            suspicions.membershipChanged(node, status).ifPresent(this::report);
         return Behaviors.same();
     }
 
@@ -232,8 +235,8 @@ public final class FailureReporter {
         announceVerdict(news);
         announceCutOff(contact.heard(news.nodeId(), news.verdict()));
         Optional<Report> report = suspicions.evidence(news.nodeId(), news.verdict());
-        if (news.verdict() == Verdict.GONE) around.gone().accept(news.nodeId());
-        if (news.verdict() != Verdict.FINE) around.suspected().accept(news.nodeId());
+        if (news.verdict() == Verdict.GONE) dependencies.gone().accept(news.nodeId());
+        if (news.verdict() != Verdict.FINE) dependencies.suspected().accept(news.nodeId());
         report.ifPresent(this::report);
         return renewLease();
     }
@@ -244,12 +247,12 @@ public final class FailureReporter {
 
     private void announceCutOff(Optional<Boolean> cutOff) {
         cutOff.ifPresent(now -> {
-            around.cutOff().accept(now);
+            dependencies.cutOff().accept(now);
             String what = now
                     ? " hears most of the others no more: it takes no records until it does"
                     : " hears most of the others again";
-            String node = Integer.toString(around.nodeId());
-            around.events().tell(now ? "node-cut-off" : "node-back", "node " + node + what, Map.of("node", node));
+            String node = Integer.toString(dependencies.nodeId());
+            dependencies.events().tell(now ? "node-cut-off" : "node-back", "node " + node + what, Map.of("node", node));
         });
     }
 
@@ -264,18 +267,19 @@ public final class FailureReporter {
     }
 
     private void announceVerdict(PeerVerdict news) {
-        if (!takesPart() || suspicions.isLeaving(news.nodeId())) return;
+        if (!isActiveMember() || suspicions.isLeaving(news.nodeId())) return;
         String node = Integer.toString(news.nodeId());
         String what =
                 switch (news.verdict()) {
-                    case FINE -> "answers node " + around.nodeId() + " again";
-                    case GONE -> "is gone: its connection to node " + around.nodeId() + " was closed and is refused";
+                    case FINE -> "answers node " + dependencies.nodeId() + " again";
+                    case GONE ->
+                        "is gone: its connection to node " + dependencies.nodeId() + " was closed and is refused";
                     case SILENT ->
-                        "has not answered node " + around.nodeId() + " for "
+                        "has not answered node " + dependencies.nodeId() + " for "
                                 + settings.grace().toMillis() + " ms";
                 };
         String kind = news.verdict() == Verdict.FINE ? "node-answers" : "node-suspected";
-        around.events().tell(kind, "node " + node + " " + what, Map.of("node", node));
+        dependencies.events().tell(kind, "node " + node + " " + what, Map.of("node", node));
     }
 
     /**
@@ -285,8 +289,8 @@ public final class FailureReporter {
      */
     private Behavior<Command> onLookForAbsent() {
         Set<Integer> now = new HashSet<>();
-        for (NodeImage node : around.cache().image().nodes().values())
-            if (node.id() != around.nodeId() && node.status() != NodeStatus.DOWN) now.add(node.id());
+        for (NodeImage node : dependencies.cache().image().nodes().values())
+            if (node.id() != dependencies.nodeId() && node.status() != NodeStatus.DOWN) now.add(node.id());
         cluster.state().getMembers().forEach(member -> NodeRole.nodeId(member).ifPresent(now::remove));
         for (int node : now) if (absent.contains(node)) report(new Report(node, NodeStatus.DOWN));
         absent = now;
@@ -295,13 +299,13 @@ public final class FailureReporter {
 
     private Behavior<Command> reportAll() {
         if (isRegisteredIncompletely()) registerAgain();
-        suspicions.standing().forEach(this::report);
+        suspicions.current().forEach(this::report);
         return Behaviors.same();
     }
 
     private void report(Report report) {
-        NodeImage node = around.cache().image().nodes().get(report.nodeId());
-        if (node == null || !takesPart() || isKnownAlready(node.status(), report.status())) return;
+        NodeImage node = dependencies.cache().image().nodes().get(report.nodeId());
+        if (node == null || !isActiveMember() || isKnownAlready(node.status(), report.status())) return;
         tell(report, node.incarnation());
     }
 
@@ -314,7 +318,8 @@ public final class FailureReporter {
 
     private void tell(Report report, String incarnation) {
         context.pipeToSelf(
-                around.controller()
+                dependencies
+                        .controller()
                         .<StatusReply<Done>>ask(replyTo -> new ReportNodeStatus(
                                 report.nodeId(), incarnation, report.status(), silentMillis(report), replyTo)),
                 (reply, failure) -> new ReportOutcome(report, failure));
@@ -335,33 +340,36 @@ public final class FailureReporter {
         if (outcome.failure() == null || stopping) return Behaviors.same();
         context.getLog()
                 .debug(
-                        "the controller did not hear {}: {}",
+                        "the controller did not confirm {}: {}",
                         outcome.report(),
                         outcome.failure().toString());
-        boolean ofItself = outcome.report().nodeId() == around.nodeId();
+        boolean ofItself = outcome.report().nodeId() == dependencies.nodeId();
         timers.startSingleTimer(ofItself ? Tick.RETURN : Tick.REPORT_AGAIN, settings.reportRetry());
         return Behaviors.same();
     }
 
     private Behavior<Command> onImage() {
-        if (isMissed() && !timers.isTimerActive(Tick.RETURN))
+        if (isRecordedAsAbsent() && !timers.isTimerActive(Tick.RETURN))
             timers.startSingleTimer(Tick.RETURN, settings.returnDelay());
         return renewLease();
     }
 
     private Behavior<Command> onReturn() {
-        if (isTakenForAnother() || isRegisteredIncompletely()) registerAgain();
-        else if (isMissed())
-            tell(new Report(around.nodeId(), NodeStatus.UP), around.self().incarnation());
+        if (isOtherProcessRegistered() || isRegisteredIncompletely()) registerAgain();
+        else if (isRecordedAsAbsent())
+            tell(
+                    new Report(dependencies.nodeId(), NodeStatus.UP),
+                    dependencies.self().incarnation());
         return Behaviors.same();
     }
 
     /** A late message of an earlier process can overwrite this process's registration at the controller. */
     private void registerAgain() {
-        String clusterId = around.cache().image().clusterId();
+        String clusterId = dependencies.cache().image().clusterId();
         context.pipeToSelf(
-                around.controller()
-                        .<StatusReply<String>>ask(replyTo -> new RegisterNode(around.self(), clusterId, replyTo)),
+                dependencies
+                        .controller()
+                        .<StatusReply<String>>ask(replyTo -> new RegisterNode(dependencies.self(), clusterId, replyTo)),
                 RegistrationOutcome::new);
     }
 
@@ -370,8 +378,8 @@ public final class FailureReporter {
         if (reply != null && reply.isError())
             context.getLog()
                     .error(
-                            "the cluster takes node {} for another: {}",
-                            around.nodeId(),
+                            "the controller refused to register node {} again: {}",
+                            dependencies.nodeId(),
                             reply.getError().getMessage());
         boolean heard = reply != null && reply.isSuccess();
         if (!heard && !stopping) timers.startSingleTimer(Tick.RETURN, settings.reportRetry());
@@ -379,18 +387,18 @@ public final class FailureReporter {
     }
 
     /** Whether the metadata does not show this process as up. */
-    private boolean isMissed() {
-        NodeImage shown = around.cache().image().nodes().get(around.nodeId());
-        return !stopping && (isTakenForAnother() || shown != null && shown.status() != NodeStatus.UP);
+    private boolean isRecordedAsAbsent() {
+        NodeImage shown = dependencies.cache().image().nodes().get(dependencies.nodeId());
+        return !stopping && (isOtherProcessRegistered() || shown != null && shown.status() != NodeStatus.UP);
     }
 
     /**
      * Whether another process is registered under this node's id. False for a removed node, which must not re-register
      * by itself.
      */
-    private boolean isTakenForAnother() {
-        NodeImage shown = around.cache().image().nodes().get(around.nodeId());
-        NodeImage self = around.self();
+    private boolean isOtherProcessRegistered() {
+        NodeImage shown = dependencies.cache().image().nodes().get(dependencies.nodeId());
+        NodeImage self = dependencies.self();
         return !stopping
                 && shown != null
                 && !(shown.incarnation().equals(self.incarnation())
@@ -399,10 +407,10 @@ public final class FailureReporter {
 
     /** Whether this node registered with an older controller, which dropped the fields it did not know. */
     private boolean isRegisteredIncompletely() {
-        NodeImage shown = around.cache().image().nodes().get(around.nodeId());
-        return takesPart()
+        NodeImage shown = dependencies.cache().image().nodes().get(dependencies.nodeId());
+        return isActiveMember()
                 && shown != null
-                && shown.featureLevelMax() != around.self().featureLevelMax();
+                && shown.featureLevelMax() != dependencies.self().featureLevelMax();
     }
 
     private Behavior<Command> onStopping() {

@@ -28,7 +28,7 @@ final class Suspicions {
     private final Map<Integer, View> views = new TreeMap<>();
 
     /** @param status LEAVING or DOWN */
-    Optional<Report> akkaSays(int nodeId, NodeStatus status) {
+    Optional<Report> membershipChanged(int nodeId, NodeStatus status) {
         return changed(nodeId, new View(status, view(nodeId).own()));
     }
 
@@ -37,7 +37,7 @@ final class Suspicions {
     }
 
     /** A new process with this node id has joined; drops the suspicions of the previous one. */
-    void begunAnew(int nodeId) {
+    void rejoined(int nodeId) {
         views.remove(nodeId);
     }
 
@@ -48,7 +48,7 @@ final class Suspicions {
     }
 
     /** All current suspicions, for a new controller. */
-    List<Report> standing() {
+    List<Report> current() {
         List<Report> reports = new ArrayList<>();
         views.forEach((node, view) -> {
             if (view.status() != NodeStatus.UP) reports.add(new Report(node, view.status()));

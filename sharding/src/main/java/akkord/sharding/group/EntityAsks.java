@@ -31,7 +31,7 @@ public final class EntityAsks {
 
     private final ActorSystem<?> system;
     private final FirstUse regions;
-    private final Words words;
+    private final Errors errors;
     private volatile boolean stopping;
     private final Set<CompletableFuture<?>> asked = ConcurrentHashMap.newKeySet();
 
@@ -40,47 +40,47 @@ public final class EntityAsks {
      *
      * @param target such as "the group's coordinator"
      */
-    public record Words(ErrorCode code, String whom) {
+    public record Errors(ErrorCode code, String target) {
 
         RefusedException stops() {
-            return new RefusedException(code, "this node stops: ask another one for " + whom);
+            return new RefusedException(code, "this node stops: ask another one for " + target);
         }
 
         RefusedException cannotAsk() {
-            return new RefusedException(code, "this node cannot ask " + whom + " now");
+            return new RefusedException(code, "this node cannot ask " + target + " now");
         }
 
         RefusedException unanswered(Duration atMost) {
-            return new RefusedException(code, whom + " did not answer within " + atMost.toMillis() + " ms");
+            return new RefusedException(code, target + " did not answer within " + atMost.toMillis() + " ms");
         }
 
         RefusedException elsewhere() {
-            return new RefusedException(code, whom + " does not run on this node: look it up again");
+            return new RefusedException(code, target + " does not run on this node: look it up again");
         }
 
         RefusedException nodeLost() {
             return new RefusedException(
-                    code, "a node of the cluster was lost that may have been asked for " + whom + ": ask again");
+                    code, "a node of the cluster was lost that may have been asked for " + target + ": ask again");
         }
     }
 
     /** @param regions starts the shard regions, which every request needs */
-    public EntityAsks(ActorSystem<?> system, FirstUse regions, Words words) {
+    public EntityAsks(ActorSystem<?> system, FirstUse regions, Errors errors) {
         this.system = system;
         this.regions = regions;
-        this.words = words;
+        this.errors = errors;
     }
 
     /** @param to resolves the entity; called only after the regions have started */
     public <C, R> CompletionStage<R> ask(
             Supplier<RecipientRef<C>> to, Duration atMost, Function<ActorRef<R>, ? extends C> command) {
-        if (stopping) return CompletableFuture.failedFuture(words.stops());
+        if (stopping) return CompletableFuture.failedFuture(errors.stops());
         if (regions.isStarted()) return ask(to.get(), atMost, command);
         return regions.begin()
                 .handle((started, failure) -> {
                     if (failure == null) return started;
-                    LOG.warn("{} cannot be asked here", words.whom(), failure);
-                    throw words.cannotAsk();
+                    LOG.warn("{} cannot be asked here", errors.target(), failure);
+                    throw errors.cannotAsk();
                 })
                 .thenCompose(started -> ask(to.get(), atMost, command));
     }
@@ -90,11 +90,11 @@ public final class EntityAsks {
         CompletableFuture<R> answer = Asks.<C, R>ask(system, to, atMost, command)
                 .handle((reply, failure) -> {
                     if (failure == null) return reply;
-                    if (!isTimeout(failure)) LOG.warn("{} could not be asked", words.whom(), failure);
-                    throw words.unanswered(atMost);
+                    if (!isTimeout(failure)) LOG.warn("{} could not be asked", errors.target(), failure);
+                    throw errors.unanswered(atMost);
                 });
         asked.add(answer);
-        if (stopping) answer.completeExceptionally(words.stops());
+        if (stopping) answer.completeExceptionally(errors.stops());
         answer.whenComplete((reply, failure) -> asked.remove(answer));
         return answer;
     }
@@ -120,7 +120,7 @@ public final class EntityAsks {
                                 new LocalRequest(command.apply(replyTo.narrow()), awaited::get), replyTo.narrow()))
                 .whenComplete((reply, failure) -> awaited.set(false))
                 .thenApply(reply -> {
-                    if (located.isInstance(reply)) throw words.elsewhere();
+                    if (located.isInstance(reply)) throw errors.elsewhere();
                     return (R) reply;
                 });
     }
@@ -138,11 +138,11 @@ public final class EntityAsks {
     /** Fails all pending and future requests, so that clients retry on another node and do not delay the shutdown. */
     public void stop() {
         stopping = true;
-        for (CompletableFuture<?> answer : asked) answer.completeExceptionally(words.stops());
+        for (CompletableFuture<?> answer : asked) answer.completeExceptionally(errors.stops());
     }
 
     /** Fails all pending requests, because any of them may have gone to the lost node. Clients retry. */
     public void nodeLost() {
-        for (CompletableFuture<?> answer : asked) answer.completeExceptionally(words.nodeLost());
+        for (CompletableFuture<?> answer : asked) answer.completeExceptionally(errors.nodeLost());
     }
 }

@@ -27,13 +27,13 @@ public final class FirstUse {
     public synchronized CompletionStage<Void> begin() {
         CompletableFuture<Void> now = begun;
         if (now == null || now.isCompletedExceptionally()) {
-            now = CompletableFuture.runAsync(start, FirstUse::beside);
+            now = CompletableFuture.runAsync(start, FirstUse::runOnNewThread);
             begun = now;
         }
         return now;
     }
 
-    private static void beside(Runnable task) {
+    private static void runOnNewThread(Runnable task) {
         Thread thread = new Thread(task, "akkord-groups-start");
         thread.setDaemon(true);
         thread.start();

@@ -22,8 +22,8 @@ import java.util.function.Function;
 /** Sends requests to group coordinators through their shards, on any node. Thread-safe. */
 public final class GroupLink implements GroupAccess {
 
-    private static final EntityAsks.Words WORDS =
-            new EntityAsks.Words(ErrorCode.NOT_COORDINATOR, "the group's coordinator");
+    private static final EntityAsks.Errors ERRORS =
+            new EntityAsks.Errors(ErrorCode.NOT_COORDINATOR, "the group's coordinator");
 
     private final ActorSystem<?> system;
     private final Duration answerWithin;
@@ -37,7 +37,7 @@ public final class GroupLink implements GroupAccess {
     public GroupLink(ActorSystem<?> system, Duration answerWithin, FirstUse regions) {
         this.system = system;
         this.answerWithin = answerWithin;
-        this.asks = new EntityAsks(system, regions, WORDS);
+        this.asks = new EntityAsks(system, regions, ERRORS);
     }
 
     @Override

@@ -67,7 +67,7 @@ public final class ClusterJoin {
      *     without one
      * @param journalIsLed whether this node sees a leader of the journal; always true if it has no journal
      */
-    public record Inside(
+    public record LocalState(
             Supplier<@Nullable String> clusterId,
             Supplier<MetadataImage> image,
             Supplier<Set<Integer>> voters,
@@ -83,19 +83,19 @@ public final class ClusterJoin {
 
     private enum Tick implements Command {
         ASK,
-        TELL,
+        LOG_STATUS,
         GIVE_UP
     }
 
     /** An answer stays valid for this many polling intervals. */
     private static final int FRESH_INTERVALS = 6;
 
-    private static final Duration TELL_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
 
-    private static final Duration TELL_INTERVAL_MAX = Duration.ofMinutes(5);
+    private static final Duration LOG_INTERVAL_MAX = Duration.ofMinutes(5);
 
     /** How often a member checks that the journal has a leader. */
-    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LEADER_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
 
@@ -108,13 +108,13 @@ public final class ClusterJoin {
     private final Cluster cluster;
     private final HostPort self;
     private final ActorRef<Answer> answers;
-    private final Inside inside;
+    private final LocalState local;
     private final Set<String> callers;
     private final AtomicBoolean bound;
     private final Duration patience;
     private final long begunNanos = System.nanoTime();
     private final JoinPlan plan;
-    private Duration tellInterval = TELL_INTERVAL;
+    private Duration logInterval = LOG_INTERVAL;
     private boolean formed;
     private JoinedCluster joined;
 
@@ -124,7 +124,7 @@ public final class ClusterJoin {
             Start start,
             Joining bounds,
             Clock clock,
-            Inside inside,
+            LocalState local,
             Set<String> callers,
             AtomicBoolean bound,
             CompletableFuture<Boolean> up) {
@@ -133,7 +133,7 @@ public final class ClusterJoin {
         this.start = start;
         this.bounds = bounds;
         this.clock = clock;
-        this.inside = inside;
+        this.local = local;
         this.callers = callers;
         this.bound = bound;
         this.up = up;
@@ -168,7 +168,7 @@ public final class ClusterJoin {
      * @param local the state against which join requests of other nodes are checked
      */
     public static CompletionStage<Boolean> join(
-            ActorSystem<?> system, Start start, Joining bounds, Clock clock, Inside inside) {
+            ActorSystem<?> system, Start start, Joining bounds, Clock clock, LocalState local) {
         Address self = Cluster.get(system).selfMember().address();
         Admission admission = new Admission(
                 start.nodeId(),
@@ -181,10 +181,10 @@ public final class ClusterJoin {
         AtomicBoolean bound = new AtomicBoolean();
         Set<String> callers = ConcurrentHashMap.newKeySet();
         system.systemActorOf(
-                Doorkeeper.create(admission, inside, bound::get, callers::add, clock), Doorkeeper.NAME, Props.empty());
+                Doorkeeper.create(admission, local, bound::get, callers::add, clock), Doorkeeper.NAME, Props.empty());
         CompletableFuture<Boolean> up = new CompletableFuture<>();
         Behavior<Command> join = Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new ClusterJoin(context, timers, start, bounds, clock, inside, callers, bound, up).begin()));
+                timers -> new ClusterJoin(context, timers, start, bounds, clock, local, callers, bound, up).begin()));
         system.systemActorOf(join, "cluster-join", Props.empty());
         return up;
     }
@@ -193,7 +193,7 @@ public final class ClusterJoin {
         ActorRef<SelfUp> selfUp = context.messageAdapter(SelfUp.class, event -> new Up());
         cluster.subscriptions().tell(Subscribe.create(selfUp, SelfUp.class));
         timers.startSingleTimer(Tick.GIVE_UP, bounds.timeout());
-        timers.startSingleTimer(Tick.TELL, tellInterval);
+        timers.startSingleTimer(Tick.LOG_STATUS, logInterval);
         return onAsk();
     }
 
@@ -202,8 +202,8 @@ public final class ClusterJoin {
                 .onMessage(Answered.class, answered -> onAnswer(answered.answer()))
                 .onMessage(Up.class, isUp -> onUp())
                 .onMessageEquals(Tick.ASK, this::onAsk)
-                .onMessageEquals(Tick.TELL, () -> tell(plan.standing(nowMillis())))
-                .onMessageEquals(Tick.GIVE_UP, () -> failed(ClusterJoinException.inVain(plan.standing(nowMillis()))))
+                .onMessageEquals(Tick.LOG_STATUS, () -> logStatus(plan.status(nowMillis())))
+                .onMessageEquals(Tick.GIVE_UP, () -> failed(ClusterJoinException.timedOut(plan.status(nowMillis()))))
                 .build();
     }
 
@@ -213,10 +213,10 @@ public final class ClusterJoin {
                 .onMessage(Up.class, isUp -> onUp())
                 .onMessage(Answered.class, answered -> onAnswerOfMember(answered.answer()))
                 .onMessageEquals(Tick.ASK, this::onAskWhileJoining)
-                .onMessageEquals(Tick.TELL, () -> tell("its members have not taken this node in yet"))
+                .onMessageEquals(Tick.LOG_STATUS, () -> logStatus("its members have not taken this node in yet"))
                 .onMessageEquals(
                         Tick.GIVE_UP,
-                        () -> failed(ClusterJoinException.inVain(
+                        () -> failed(ClusterJoinException.timedOut(
                                 "the cluster's members have not taken this node in; look at their logs")))
                 .onAnyMessage(late -> Behaviors.same())
                 .build();
@@ -225,7 +225,7 @@ public final class ClusterJoin {
     private Behavior<Command> member() {
         return Behaviors.receive(Command.class)
                 .onMessage(Answered.class, answered -> onAnswerOfMember(answered.answer()))
-                .onMessageEquals(Tick.ASK, this::onLook)
+                .onMessageEquals(Tick.ASK, this::onLeaderCheck)
                 .onAnyMessage(late -> Behaviors.same())
                 .build();
     }
@@ -243,18 +243,18 @@ public final class ClusterJoin {
         ask(others(), false, false);
     }
 
-    private void ask(Collection<HostPort> whom, boolean wantsToForm, boolean votesAnew) {
+    private void ask(Collection<HostPort> nodes, boolean wantsToForm, boolean votesAnew) {
         Hello hello = new Hello(
                 Handshake.PROTOCOL_VERSION,
                 start.nodeId(),
                 self.toString(),
-                inside.clusterId().get(),
+                local.clusterId().get(),
                 clock.millis(),
                 wantsToForm,
                 votesAnew,
                 nowMillis(),
                 answers);
-        whom.forEach(address -> Doorkeeper.ask(context.getSystem(), address, hello));
+        nodes.forEach(address -> Doorkeeper.ask(context.getSystem(), address, hello));
     }
 
     private Behavior<Command> onAnswer(Answer answer) {
@@ -300,14 +300,14 @@ public final class ClusterJoin {
      * Without a journal leader this cluster does not work. Checks whether another one was formed while this one was cut
      * off.
      */
-    private Behavior<Command> onLook() {
-        timers.startSingleTimer(Tick.ASK, LOOK_INTERVAL);
-        if (inside.journalIsLed().getAsBoolean()) {
+    private Behavior<Command> onLeaderCheck() {
+        timers.startSingleTimer(Tick.ASK, LEADER_CHECK_INTERVAL);
+        if (local.journalIsLed().getAsBoolean()) {
             joined = new JoinedCluster(patience, nowMillis());
             return Behaviors.same();
         }
         learnMembers();
-        if (joined.isNotTheOnlyOne(nowMillis())) {
+        if (joined.seesAnotherCluster(nowMillis())) {
             LOG.warn(
                     "this node's cluster has no majority, and there is another one: the node leaves it and joins anew");
             cluster.manager().tell(new Down(cluster.selfMember().address()));
@@ -328,7 +328,7 @@ public final class ClusterJoin {
     /** The nodes known at the start and those discovered since. */
     private Set<HostPort> others() {
         Set<HostPort> others = new HashSet<>(plan.asked());
-        for (NodeImage node : inside.image().get().nodes().values())
+        for (NodeImage node : local.image().get().nodes().values())
             others.add(new HostPort(node.host(), node.clusterPort()));
         for (Member member : cluster.state().getMembers())
             others.add(HostPort.parse(Doorkeeper.hostPort(member.address())));
@@ -337,18 +337,18 @@ public final class ClusterJoin {
     }
 
     /** Logs the join status at growing intervals, because a node that is cut off may search for days. */
-    private Behavior<Command> tell(String how) {
+    private Behavior<Command> logStatus(String how) {
         LOG.info("looking for the cluster: {}", how);
-        timers.startSingleTimer(Tick.TELL, tellInterval);
-        Duration next = tellInterval.multipliedBy(2);
-        tellInterval = next.compareTo(TELL_INTERVAL_MAX) < 0 ? next : TELL_INTERVAL_MAX;
+        timers.startSingleTimer(Tick.LOG_STATUS, logInterval);
+        Duration next = logInterval.multipliedBy(2);
+        logInterval = next.compareTo(LOG_INTERVAL_MAX) < 0 ? next : LOG_INTERVAL_MAX;
         return Behaviors.same();
     }
 
     private Behavior<Command> onUp() {
         up.complete(formed);
         timers.cancel(Tick.GIVE_UP);
-        timers.startSingleTimer(Tick.ASK, LOOK_INTERVAL);
+        timers.startSingleTimer(Tick.ASK, LEADER_CHECK_INTERVAL);
         return member();
     }
 

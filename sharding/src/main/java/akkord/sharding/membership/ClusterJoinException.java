@@ -17,7 +17,7 @@ public final class ClusterJoinException extends RuntimeException {
         return new ClusterJoinException(why, true);
     }
 
-    static ClusterJoinException inVain(String why) {
+    static ClusterJoinException timedOut(String why) {
         return new ClusterJoinException(why, false);
     }
 

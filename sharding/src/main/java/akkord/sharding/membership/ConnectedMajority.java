@@ -89,7 +89,7 @@ final class ConnectedMajority extends DowningStrategy {
         if (hasIndirectlyConnected()) return DownIndirectlyConnected$.MODULE$;
         Decision decision = byMajority(false, false);
         if (decision != DownUnreachable$.MODULE$) return decision;
-        // whoever joins or leaves just now may count on the other side
+        // joining and leaving members may be counted on the other side
         return byMajority(true, true) == decision ? decision : DownAll$.MODULE$;
     }
 

@@ -13,7 +13,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.sharding.allocation.NodeRole;
 import akkord.sharding.ask.WellKnown;
 import akkord.sharding.membership.Admission.View;
-import akkord.sharding.membership.ClusterJoin.Inside;
+import akkord.sharding.membership.ClusterJoin.LocalState;
 import akkord.sharding.membership.Handshake.Answer;
 import akkord.sharding.membership.Handshake.Hello;
 import akkord.sharding.membership.Handshake.Kind;
@@ -38,14 +38,14 @@ final class Doorkeeper {
      *     refuse this node too)
      */
     static Behavior<Hello> create(
-            Admission admission, Inside inside, BooleanSupplier joins, Consumer<String> callers, Clock clock) {
+            Admission admission, LocalState local, BooleanSupplier joins, Consumer<String> callers, Clock clock) {
         return Behaviors.setup(context -> {
             Cluster cluster = Cluster.get(context.getSystem());
             return Behaviors.receiveMessage(hello -> {
                 long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-                Answer answer = admission.answer(hello, view(hello, cluster, inside, joins), clock.millis(), nowMillis);
-                if (answer.kind() != Kind.VOTE_STANDS) inside.forgotten().remove(hello.nodeId());
-                else if (!inside.voters().get().isEmpty()) inside.forgotten().add(hello.nodeId());
+                Answer answer = admission.answer(hello, view(hello, cluster, local, joins), clock.millis(), nowMillis);
+                if (answer.kind() != Kind.VOTE_STANDS) local.forgotten().remove(hello.nodeId());
+                else if (!local.voters().get().isEmpty()) local.forgotten().add(hello.nodeId());
                 hello.replyTo().tell(answer);
                 if (!joins.getAsBoolean() && answer.kind() != Kind.REFUSED) callers.accept(hello.address());
                 return Behaviors.same();
@@ -53,16 +53,16 @@ final class Doorkeeper {
         });
     }
 
-    private static View view(Hello hello, Cluster cluster, Inside inside, BooleanSupplier joins) {
-        MetadataImage image = inside.image().get();
-        Map<Integer, String> members = inside.takesIn().getAsBoolean() ? members(cluster) : Map.of();
+    private static View view(Hello hello, Cluster cluster, LocalState local, BooleanSupplier joins) {
+        MetadataImage image = local.image().get();
+        Map<Integer, String> members = local.takesIn().getAsBoolean() ? members(cluster) : Map.of();
         return new View(
-                inside.clusterId().get(),
+                local.clusterId().get(),
                 members,
                 members.isEmpty() && joins.getAsBoolean(),
                 image.nodes().keySet(),
                 image.onlyOn(hello.nodeId()),
-                inside.voters().get(),
+                local.voters().get(),
                 journalLeader(image, cluster),
                 image.featureLevel());
     }

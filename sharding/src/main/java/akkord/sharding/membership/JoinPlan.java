@@ -190,7 +190,7 @@ final class JoinPlan {
     }
 
     /** Describes the join status, for log and error messages. */
-    String standing(long nowMillis) {
+    String status(long nowMillis) {
         List<Answer> others = fresh(nowMillis).stream()
                 .filter(answer -> answer.nodeId() != nodeId || !answer.address().equals(self.toString()))
                 .toList();

@@ -71,7 +71,7 @@ final class JoinedCluster {
      * Whether another cluster has been visible for a while. The delay allows for the membership event of a new member
      * to arrive.
      */
-    boolean isNotTheOnlyOne(long nowMillis) {
+    boolean seesAnotherCluster(long nowMillis) {
         return !elsewhere.isEmpty() && nowMillis - elsewhereSinceMillis > patience.toMillis();
     }
 }

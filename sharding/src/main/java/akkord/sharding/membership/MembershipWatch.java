@@ -34,28 +34,30 @@ public final class MembershipWatch {
             return Behaviors.receive(ClusterDomainEvent.class)
                     .onMessage(
                             MemberExited.class,
-                            exited -> told(events, "node-leaving", exited.member(), "is leaving the cluster"))
+                            exited -> logEvent(events, "node-leaving", exited.member(), "is leaving the cluster"))
                     .onMessage(
                             MemberDowned.class,
-                            downed -> told(events, "node-downed", downed.member(), "was declared down by the cluster"))
+                            downed -> logEvent(
+                                    events, "node-downed", downed.member(), "was declared down by the cluster"))
                     .onMessage(
                             MemberRemoved.class,
-                            removed -> ofItsOwnEnd(context.getSystem(), removed)
+                            removed -> isCausedByOwnRemoval(context.getSystem(), removed)
                                     ? Behaviors.same()
-                                    : told(events, "node-left", removed.member(), left(removed.previousStatus())))
+                                    : logEvent(events, "node-left", removed.member(), left(removed.previousStatus())))
                     .onMessage(
                             UnreachableMember.class,
-                            unreachable -> told(events, "node-unreachable", unreachable.member(), "cannot be reached"))
+                            unreachable ->
+                                    logEvent(events, "node-unreachable", unreachable.member(), "cannot be reached"))
                     .onMessage(
                             ReachableMember.class,
-                            reachable -> told(events, "node-reachable", reachable.member(), "can be reached again"))
+                            reachable -> logEvent(events, "node-reachable", reachable.member(), "can be reached again"))
                     .onAnyMessage(other -> Behaviors.same())
                     .build();
         });
     }
 
     /** After this node has left, Akka reports all other members as removed. */
-    private static boolean ofItsOwnEnd(ActorSystem<?> system, MemberRemoved removed) {
+    private static boolean isCausedByOwnRemoval(ActorSystem<?> system, MemberRemoved removed) {
         Member self = Cluster.get(system).selfMember();
         return self.status().equals(MemberStatus.removed())
                 && !removed.member().address().equals(self.address());
@@ -65,7 +67,8 @@ public final class MembershipWatch {
         return previous.equals(MemberStatus.down()) ? "was removed from the cluster" : "left the cluster";
     }
 
-    private static Behavior<ClusterDomainEvent> told(ClusterEvents events, String kind, Member member, String what) {
+    private static Behavior<ClusterDomainEvent> logEvent(
+            ClusterEvents events, String kind, Member member, String what) {
         Address address = member.address();
         String where = address.getHost().orElse("?") + ":" + address.getPort().orElse(0);
         String node = NodeRole.nodeId(member).isPresent()

@@ -29,7 +29,7 @@ public final class MetadataFeed {
     public record ControllerFound(ActorRef<ControllerCommand> controller) implements Command {}
 
     /** The controller's image has at least this version. */
-    public record VersionTold(long version) implements Command {}
+    public record VersionAnnounced(long version) implements Command {}
 
     private record Updated(MetadataUpdate update) implements Command {}
 
@@ -59,7 +59,7 @@ public final class MetadataFeed {
      */
     private Duration pause;
 
-    private long toldVersion;
+    private long announcedVersion;
 
     private MetadataFeed(
             ActorContext<Command> context,
@@ -91,7 +91,7 @@ public final class MetadataFeed {
             MetadataFeed feed = new MetadataFeed(context, timers, nodeId, cache, applier, listener, subscribeRetry);
             return Behaviors.receive(Command.class)
                     .onMessage(ControllerFound.class, found -> feed.onFound(found.controller()))
-                    .onMessage(VersionTold.class, told -> feed.onVersion(told.version()))
+                    .onMessage(VersionAnnounced.class, told -> feed.onVersion(told.version()))
                     .onMessage(Updated.class, updated -> feed.onUpdate(updated.update()))
                     .onMessageEquals(Tick.SUBSCRIBE, feed::subscribe)
                     .build();
@@ -106,8 +106,8 @@ public final class MetadataFeed {
 
     /** An update may be in transit, so it counts as lost only if it is still missing at the next announcement. */
     private Behavior<Command> onVersion(long version) {
-        boolean missing = cache.image().version() < toldVersion;
-        toldVersion = version;
+        boolean missing = cache.image().version() < announcedVersion;
+        announcedVersion = version;
         return missing ? subscribeOnce() : Behaviors.same();
     }
 
@@ -156,8 +156,7 @@ public final class MetadataFeed {
         try {
             listener.accept(image);
         } catch (RuntimeException mistake) {
-            context.getLog()
-                    .error("version {} of the metadata was not taken over everywhere", image.version(), mistake);
+            context.getLog().error("a listener failed to apply version {} of the metadata", image.version(), mistake);
         }
     }
 }

@@ -28,15 +28,15 @@ final class ClusterPortTls implements SSLEngineProvider {
     ClusterPortTls(ClusterSecret secret, int handshakesMax) {
         tls = new ClusterTls(
                 secret.seeds(),
-                seldom(
+                rateLimited(
                         "a connection among nodes was refused: the other side does not have this node's akkord.cluster.secret"));
         halfHandshakes = new HalfHandshakes(
                 handshakesMax,
-                seldom("closing a connection to the cluster port: it has not finished its handshake, and "
+                rateLimited("closing a connection to the cluster port: it has not finished its handshake, and "
                         + handshakesMax + " later ones have come (akkord.cluster.handshakes-max)"));
     }
 
-    private static Runnable seldom(String warning) {
+    private static Runnable rateLimited(String warning) {
         AtomicLong quietUntilNanos = new AtomicLong(System.nanoTime());
         return () -> {
             long now = System.nanoTime();

@@ -94,7 +94,7 @@ final class ControlPlane {
                 "metadata-feed",
                 Props.empty());
         link.listen(controller -> feed.tell(new MetadataFeed.ControllerFound(controller)));
-        link.listenToVersions(version -> feed.tell(new MetadataFeed.VersionTold(version)));
+        link.listenToVersions(version -> feed.tell(new MetadataFeed.VersionAnnounced(version)));
         return new ControlPlane(Cluster.get(system), settings, link, cache, quorum, host);
     }
 

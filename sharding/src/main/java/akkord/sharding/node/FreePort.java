@@ -46,8 +46,9 @@ final class FreePort {
                             ? host + " is no address of this machine: change " + hostSetting
                             : message.contains("Permission denied")
                                     ? "may not listen on port " + port + ": choose another with " + portSetting
-                                    : "port " + port + " of " + host + " is taken: end who uses it, or choose another"
-                                            + " with " + portSetting,
+                                    : "port " + port + " of " + host
+                                            + " is taken: stop the process that uses it, or choose another" + " with "
+                                            + portSetting,
                     e);
         } catch (IOException e) {
             throw new StartFailedException("cannot listen on " + host + ":" + port + ": " + e.getMessage(), e);

@@ -59,7 +59,7 @@ public final class LastingNode {
         Node first = Node.start(settings, broker, effective);
         lasting.node = first;
         // a non-daemon thread keeps the process alive while the node restarts
-        new Thread(() -> lasting.live(first), "node").start();
+        new Thread(() -> lasting.supervise(first), "node").start();
         return lasting;
     }
 
@@ -90,7 +90,7 @@ public final class LastingNode {
         if (now != null) now.stop();
     }
 
-    private void live(Node first) {
+    private void supervise(Node first) {
         try {
             Node living = first;
             while (true) {
@@ -110,7 +110,7 @@ public final class LastingNode {
                         "the cluster has removed {}, as they could not reach each other for too long: it joins anew{}",
                         who,
                         pause.isZero() ? "" : " in " + pause.toSeconds() + " s");
-                living = comeBack(living.settings());
+                living = restart(living.settings());
                 if (living == null) return;
             }
         } catch (InterruptedException e) {
@@ -122,7 +122,7 @@ public final class LastingNode {
     }
 
     /** Restarts the node. Returns null if it was stopped meanwhile or cannot restart. */
-    private @Nullable Node comeBack(NodeSettings settings) throws InterruptedException {
+    private @Nullable Node restart(NodeSettings settings) throws InterruptedException {
         NodeSettings patient = settings.withJoinTimeout(LOOKS_FOR_ITS_CLUSTER);
         while (!stopping.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
             long begunNanos = System.nanoTime();

@@ -93,14 +93,14 @@ final class MembershipPlane {
                 Pulse.create(settings.nodeId(), () -> cache.image().version()), Pulse.NAME, Partition.dispatcher());
         ClusterJoin.Start start =
                 new ClusterJoin.Start(settings.nodeId(), plan.others(), plan.formation(), plan.votesAnew());
-        ClusterJoin.Inside inside = new ClusterJoin.Inside(
+        ClusterJoin.LocalState local = new ClusterJoin.LocalState(
                 data::clusterId,
                 cache::image,
                 JournalPlane.votes(system)::voters,
                 forgotten,
                 () -> takesIn,
                 this::journalIsLed);
-        return ClusterJoin.join(system, start, settings.joining(), clock, inside);
+        return ClusterJoin.join(system, start, settings.joining(), clock, local);
     }
 
     private boolean journalIsLed() {
@@ -147,8 +147,8 @@ final class MembershipPlane {
 
     void imageChanged(MetadataImage image) {
         nodesFile.imageChanged(image);
-        ActorRef<FailureReporter.Command> told = failureReporter;
-        if (told != null) told.tell(FailureReporter.News.IMAGE_CHANGED);
+        ActorRef<FailureReporter.Command> reporter = failureReporter;
+        if (reporter != null) reporter.tell(FailureReporter.Notification.IMAGE_CHANGED);
     }
 
     /**
@@ -161,7 +161,7 @@ final class MembershipPlane {
         FailoverSettings failover = FailoverSettings.from(effective.getConfig("akkord.failover"));
         NodeLease lease = new NodeLease(cache, failover);
         partitions.useLease(lease);
-        FailureReporter.Surroundings around = new FailureReporter.Surroundings(
+        FailureReporter.Dependencies dependencies = new FailureReporter.Dependencies(
                 self,
                 control.link(),
                 cache,
@@ -171,12 +171,12 @@ final class MembershipPlane {
                 partitions::cutOff,
                 lease);
         ActorRef<FailureReporter.Command> started =
-                system.systemActorOf(FailureReporter.create(around, failover), "failureReporter", Props.empty());
+                system.systemActorOf(FailureReporter.create(dependencies, failover), "failureReporter", Props.empty());
         failureReporter = started;
-        control.link().listen(controller -> started.tell(FailureReporter.News.CONTROLLER_FOUND));
+        control.link().listen(controller -> started.tell(FailureReporter.Notification.CONTROLLER_FOUND));
         HandOver ofThisNode = new HandOver(system, self, control.link(), cache, settings.bounds());
         NodeStop.at(system, Step.HAND_OVER, "hand-over", () -> {
-            started.tell(FailureReporter.News.STOPPING);
+            started.tell(FailureReporter.Notification.STOPPING);
             // a removed node has no leadership left to hand over, and no cluster to hand it to
             return wasRemoved() ? CompletableFuture.completedFuture(Done.getInstance()) : ofThisNode.run();
         });

@@ -113,7 +113,7 @@ final class PortSecurity {
                 open.add("the cluster port (" + addresses.clusterPort() + ", which " + SECRET_FILE + " closes)");
         }
         if (open.isEmpty()) return Optional.empty();
-        return Optional.of("whoever can reach this machine comes in without authentication at "
+        return Optional.of("any client that can reach this machine can connect without authentication at "
                 + String.join(", ", open) + ": see docs/security.md");
     }
 

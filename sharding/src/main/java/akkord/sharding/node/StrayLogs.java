@@ -39,12 +39,12 @@ final class StrayLogs {
             Set<TopicId> deleted = deleted(strays, controller);
             for (StrayLog stray : strays) {
                 switch (StrayFolders.of(stray.partition(), stray.topic(), stray.lastEpoch(), nodeId, image, deleted)) {
-                    case GOES -> logs.delete(stray);
-                    case STAYS ->
+                    case DELETE -> logs.delete(stray);
+                    case KEEP ->
                         LOG.warn(
                                 "{} is kept, but the cluster knows nothing of these records: remove it if they are not needed",
                                 stray.folder());
-                    case IS_NEEDED -> LOG.debug("{} is not open yet", stray.folder());
+                    case ASSIGNED -> LOG.debug("{} is not open yet", stray.folder());
                 }
             }
         } catch (IOException e) {

@@ -102,7 +102,7 @@ final class TransactionPlane {
         if (CoordinatedShutdown.get(system).getShutdownReason().isPresent())
             throw new IllegalStateException("the node stops");
         TransactionSettings settings = TransactionSettings.from(config);
-        MarkerSender.Around around = new MarkerSender.Around(
+        MarkerSender.Dependencies dependencies = new MarkerSender.Dependencies(
                 inside.metadata(), new JournalPeers(system)::addressOf, inside.groups(), inside.controller());
         TransactionContext context = new TransactionContext(
                 inside.nodeId(),
@@ -115,7 +115,7 @@ final class TransactionPlane {
                         system,
                         inside.nodeId(),
                         markers,
-                        around,
+                        dependencies,
                         Duration.ofMillis(settings.markers().answerMillis())),
                 link::tellDirectory,
                 this::wake,

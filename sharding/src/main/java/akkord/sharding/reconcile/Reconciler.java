@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class Reconciler {
 
-    /** What to do with one replica. */
+    /** An action on one replica. */
     sealed interface Action {
 
         record AssignReplica(ReplicaId replica, Assign assign) implements Action {}
@@ -39,7 +39,7 @@ final class Reconciler {
     private final int nodeId;
     private final int openingMax;
     private final int minInSync;
-    private final Map<ReplicaId, Assign> told = new HashMap<>();
+    private final Map<ReplicaId, Assign> sent = new HashMap<>();
     /** Assignments not sent yet, because no slot is free or the folder is still in use. */
     private final Map<ReplicaId, Assign> waiting = new LinkedHashMap<>();
     /** The replicas in {@link #sent} that hold a slot until they are open. */
@@ -66,12 +66,12 @@ final class Reconciler {
     List<Action> reconcile(MetadataImage image) {
         Map<ReplicaId, Assign> wanted = wanted(image);
         List<Action> actions = new ArrayList<>();
-        for (Map.Entry<ReplicaId, Assign> entry : List.copyOf(told.entrySet()))
+        for (Map.Entry<ReplicaId, Assign> entry : List.copyOf(sent.entrySet()))
             if (!wanted.containsKey(entry.getKey())) actions.add(close(entry.getKey(), entry.getValue(), image));
         waiting.clear();
         wanted.forEach((replica, assign) -> {
-            if (!told.containsKey(replica)) waiting.put(replica, assign);
-            else if (!assign.equals(told.put(replica, assign))) actions.add(new Action.AssignReplica(replica, assign));
+            if (!sent.containsKey(replica)) waiting.put(replica, assign);
+            else if (!assign.equals(sent.put(replica, assign))) actions.add(new Action.AssignReplica(replica, assign));
         });
         fillSlots(actions);
         return actions;
@@ -80,7 +80,7 @@ final class Reconciler {
     /** Passes the slots of the replicas that are {@code open} on to waiting ones. */
     List<Action> opened(Predicate<TopicPartition> open) {
         opening.removeIf(replica -> {
-            Assign assign = told.get(replica);
+            Assign assign = sent.get(replica);
             return assign == null || open.test(assign.partition());
         });
         List<Action> actions = new ArrayList<>();
@@ -91,7 +91,7 @@ final class Reconciler {
     /** The actions to resend: unconfirmed assignments and closes, whose messages may have been lost. */
     List<Action> repeat(Predicate<TopicPartition> open) {
         List<Action> actions = new ArrayList<>(closing.values());
-        told.forEach((replica, assign) -> {
+        sent.forEach((replica, assign) -> {
             if (!open.test(assign.partition())) actions.add(new Action.AssignReplica(replica, assign));
         });
         return actions;
@@ -109,7 +109,7 @@ final class Reconciler {
 
     /** The partitions this node is to hold, also those that still wait for a slot. */
     Collection<TopicPartition> assigned() {
-        return Stream.concat(told.values().stream(), waiting.values().stream())
+        return Stream.concat(sent.values().stream(), waiting.values().stream())
                 .map(Assign::partition)
                 .toList();
     }
@@ -121,25 +121,25 @@ final class Reconciler {
             Assign assign = entry.getValue();
             if (closing.containsKey(assign.partition())) continue;
             next.remove();
-            told.put(entry.getKey(), assign);
+            sent.put(entry.getKey(), assign);
             opening.add(entry.getKey());
             actions.add(new Action.AssignReplica(entry.getKey(), assign));
         }
     }
 
-    private Action close(ReplicaId replica, Assign told, MetadataImage image) {
-        this.told.remove(replica);
+    private Action close(ReplicaId replica, Assign sent, MetadataImage image) {
+        this.sent.remove(replica);
         opening.remove(replica);
         boolean topicIsGone = !image.topicNames().containsKey(replica.topicId());
-        boolean deleteFiles = topicIsGone || hasMoved(told, image);
-        Action.CloseReplica close = new Action.CloseReplica(replica, told.partition(), deleteFiles);
-        closing.put(told.partition(), close);
+        boolean deleteFiles = topicIsGone || hasMoved(sent, image);
+        Action.CloseReplica close = new Action.CloseReplica(replica, sent.partition(), deleteFiles);
+        closing.put(sent.partition(), close);
         return close;
     }
 
-    private static boolean hasMoved(Assign told, MetadataImage image) {
-        return image.partition(told.partition())
-                .filter(now -> now.partitionEpoch() > told.image().partitionEpoch())
+    private static boolean hasMoved(Assign sent, MetadataImage image) {
+        return image.partition(sent.partition())
+                .filter(now -> now.partitionEpoch() > sent.image().partitionEpoch())
                 .isPresent();
     }
 

@@ -143,7 +143,7 @@ public final class Reconciliation {
                 tell(assign.replica(), assign.assign());
                 tellIfOpen(assign.replica(), assign.assign());
             } else if (action instanceof Action.CloseReplica close) {
-                sayThatFilesStay(close);
+                warnThatFilesAreKept(close);
                 tell(close.replica(), new PartitionCommand.Close(close.deleteFiles(), closed -> context.getSelf()
                         .tell(new ReplicaClosed(close.replica()))));
             }
@@ -151,7 +151,7 @@ public final class Reconciliation {
     }
 
     /** Logs the warning once, not on each resend. */
-    private void sayThatFilesStay(Action.CloseReplica close) {
+    private void warnThatFilesAreKept(Action.CloseReplica close) {
         if (close.deleteFiles() || repeating) return;
         context.getLog()
                 .warn("closing {}: it is no longer a replica of this node; its files are kept", close.partition());

@@ -8,16 +8,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to do with a log folder that no replica of this node has opened. It is deleted only if the cluster knows why it
+ * The decision about a log folder that no replica of this node has opened. It is deleted only if the cluster knows why it
  * is not needed. The operator decides about the rest, so that a loss of metadata does not also delete the records.
  */
 public enum StrayFolders {
     /** Its topic was deleted, or the partition moved to other nodes, while this node was away. */
-    GOES,
+    DELETE,
     /** The cluster does not know its topic, or not the epochs of its records. */
-    STAYS,
+    KEEP,
     /** The partition is assigned to this node, and a replica will open the folder. */
-    IS_NEEDED;
+    ASSIGNED;
 
     /**
      * @param topic the id of the topic whose records the folder holds; null if unknown
@@ -31,11 +31,11 @@ public enum StrayFolders {
             int nodeId,
             MetadataImage image,
             Set<TopicId> deleted) {
-        if (topic == null) return STAYS;
-        if (deleted.contains(topic)) return GOES;
+        if (topic == null) return KEEP;
+        if (deleted.contains(topic)) return DELETE;
         return image.topic(topic)
                 .map(known -> of(known, partition.partition(), lastEpoch, nodeId))
-                .orElse(STAYS);
+                .orElse(KEEP);
     }
 
     /**
@@ -43,8 +43,8 @@ public enum StrayFolders {
      * this may be the only copy.
      */
     private static StrayFolders of(TopicImage topic, int partition, int lastEpoch, int nodeId) {
-        if (isReplica(topic, partition, nodeId)) return IS_NEEDED;
-        return lastEpoch > topic.partitions().get(partition).leaderEpoch() ? STAYS : GOES;
+        if (isReplica(topic, partition, nodeId)) return ASSIGNED;
+        return lastEpoch > topic.partitions().get(partition).leaderEpoch() ? KEEP : DELETE;
     }
 
     private static boolean isReplica(TopicImage topic, int partition, int nodeId) {

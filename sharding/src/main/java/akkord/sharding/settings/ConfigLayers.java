@@ -61,7 +61,7 @@ public record ConfigLayers(
                     List.copyOf(remarks),
                     dataFolder(properties.withFallback(resolved).withFallback(reference)));
         } catch (ConfigException e) {
-            throw Secrets.without("cannot use the configuration", e);
+            throw Secrets.redacted("cannot use the configuration", e);
         }
     }
 
@@ -83,10 +83,11 @@ public record ConfigLayers(
         if (!Files.isReadable(file)) throw new SettingsException("cannot read the configuration file " + file);
         try {
             String text = TextFile.read(file);
-            if (PropertiesFile.isOne(file)) return PropertiesFile.parse(file, text, PASSED_ON_BLOCKS, remarks::add);
+            if (PropertiesFile.isPropertiesFile(file))
+                return PropertiesFile.parse(file, text, PASSED_ON_BLOCKS, remarks::add);
             return ConfigText.parse(file, text, ConfigSyntax.CONF, 0);
         } catch (ConfigException e) {
-            throw Secrets.without("ill-formed configuration", e);
+            throw Secrets.redacted("ill-formed configuration", e);
         } catch (IOException e) {
             throw new SettingsException("cannot read the configuration file " + file + ": " + e.getMessage(), e);
         }
@@ -104,13 +105,13 @@ public record ConfigLayers(
         try {
             return config.withValue(override.key(), value(override, reference));
         } catch (ConfigException e) {
-            throw Secrets.without("cannot use " + override.origin(), e);
+            throw Secrets.redacted("cannot use " + override.origin(), e);
         }
     }
 
     private static ConfigValue value(SettingOverride override, Config reference) {
         String text = override.value();
-        if ((text.startsWith("[") || text.startsWith("{")) && !Secrets.isOne(override.key()))
+        if ((text.startsWith("[") || text.startsWith("{")) && !Secrets.isSecret(override.key()))
             return ConfigFactory.parseString(
                             "value = " + text, ConfigParseOptions.defaults().setOriginDescription(override.origin()))
                     .getValue("value");

@@ -70,7 +70,8 @@ final class KeyCheck {
     }
 
     private static String illTyped(String path, ConfigValue value, String wanted) {
-        return path + " must be " + wanted + (Secrets.areIn(path) ? "" : ", not " + shown(value)) + where(value);
+        return path + " must be " + wanted + (Secrets.containsSecret(path) ? "" : ", not " + shown(value))
+                + where(value);
     }
 
     static String shown(ConfigValue value) {

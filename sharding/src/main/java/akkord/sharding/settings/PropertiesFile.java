@@ -31,7 +31,7 @@ final class PropertiesFile {
 
     private PropertiesFile() {}
 
-    static boolean isOne(Path file) {
+    static boolean isPropertiesFile(Path file) {
         return NAME.matcher(String.valueOf(file.getFileName())).matches();
     }
 

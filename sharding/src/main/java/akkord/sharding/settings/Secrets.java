@@ -17,7 +17,7 @@ final class Secrets {
      *
      * @param path a path in the block {@code akkord}, or a Kafka name with or without {@code broker.}
      */
-    static boolean isOne(String path) {
+    static boolean isSecret(String path) {
         String name = path.replace("\"", "").replaceFirst("^" + BrokerBlock.NAME + "\\.", "");
         return OWN.contains(name)
                 || BrokerConfigSchema.key(name)
@@ -26,14 +26,14 @@ final class Secrets {
     }
 
     /** Whether it is a secret, or a block with one. */
-    static boolean areIn(String path) {
+    static boolean containsSecret(String path) {
         return OWN.stream().anyMatch(secret -> (secret + ".").startsWith(path + "."));
     }
 
     /**
      * Keeps only the location of a parse error, because the library's message quotes the input, which may be a secret.
      */
-    static SettingsException without(String what, ConfigException failure) {
+    static SettingsException redacted(String what, ConfigException failure) {
         if (failure instanceof ConfigException.IO) return new SettingsException(what + ": " + failure.getMessage());
         String place = failure.origin() == null ? "" : failure.origin().description() + ": ";
         return new SettingsException(what + ": " + place + advice(failure));

@@ -33,7 +33,7 @@ public final class LeftoverSweep {
     private final GroupAccess groups;
     private final ShareAccess shares;
     private final Supplier<MetadataImage> metadata;
-    private final ActorRef<ShareReply.Forgotten> nobody;
+    private final ActorRef<ShareReply.Forgotten> ignoreReplies;
     private final LongSupplier clock;
     private final int wokenMax;
 
@@ -47,37 +47,37 @@ public final class LeftoverSweep {
             GroupAccess groups,
             ShareAccess shares,
             Supplier<MetadataImage> metadata,
-            ActorRef<ShareReply.Forgotten> nobody,
+            ActorRef<ShareReply.Forgotten> ignoreReplies,
             LongSupplier clock,
             int wokenMax) {
         this.kept = kept;
         this.groups = groups;
         this.shares = shares;
         this.metadata = metadata;
-        this.nobody = nobody;
+        this.ignoreReplies = ignoreReplies;
         this.clock = clock;
         this.wokenMax = wokenMax;
     }
 
     /**
      * @param listed the groups that one directory lists
-     * @param its whether a group belongs to that directory
+     * @param isInDirectory whether a group belongs to that directory
      */
-    public void run(Set<String> listed, Predicate<String> its) {
+    public void run(Set<String> listed, Predicate<String> isInDirectory) {
         Set<String> ids = kept.get();
         if (ids.isEmpty()) return;
         Set<String> differing = new HashSet<>(listed);
         ids.stream()
                 .map(GroupCoordinator::groupOf)
-                .filter(group -> group != null && its.test(group))
+                .filter(group -> group != null && isInDirectory.test(group))
                 .forEach(group -> {
                     if (!differing.remove(group)) differing.add(group);
                 });
-        some(differing).forEach(group -> groups.tell(group, new GroupCommand.Sweep(clock.getAsLong())));
+        sample(differing).forEach(group -> groups.tell(group, new GroupCommand.Sweep(clock.getAsLong())));
         MetadataImage image = metadata.get();
-        some(ids.stream()
+        sample(ids.stream()
                         .map(ShareKeeper::keyOf)
-                        .filter(share -> share != null && its.test(share.group()))
+                        .filter(share -> share != null && isInDirectory.test(share.group()))
                         .filter(share -> !listed.contains(share.group())
                                 || !image.topicNames()
                                         .containsKey(share.partition().topic()))
@@ -86,7 +86,7 @@ public final class LeftoverSweep {
     }
 
     /** Picks at random, so that entities that cannot be woken do not block the rest. */
-    private <T> List<T> some(Collection<T> all) {
+    private <T> List<T> sample(Collection<T> all) {
         List<T> shuffled = new ArrayList<>(all);
         Collections.shuffle(shuffled);
         return shuffled.subList(0, Math.min(wokenMax, shuffled.size()));
@@ -96,7 +96,7 @@ public final class LeftoverSweep {
     private void forgetUnlessKnown(ShareKey share) {
         new ShareOffsets(() -> groups, () -> shares).shares(share.group()).thenAccept(known -> {
             boolean isKnown = TopicIdPartitions.each(known.partitions()).contains(share.partition());
-            if (!isKnown) shares.tell(share, new ShareCommand.Forget(nobody));
+            if (!isKnown) shares.tell(share, new ShareCommand.Forget(ignoreReplies));
         });
     }
 }

@@ -19,8 +19,8 @@ import java.util.function.Function;
 /** Sends requests to share keepers through their shards, on any node. Thread-safe. */
 public final class ShareLink implements ShareAccess {
 
-    private static final EntityAsks.Words WORDS =
-            new EntityAsks.Words(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the keeper of the share-partition");
+    private static final EntityAsks.Errors ERRORS =
+            new EntityAsks.Errors(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the keeper of the share-partition");
 
     private final ActorSystem<?> system;
     private final Duration answerWithin;
@@ -33,7 +33,7 @@ public final class ShareLink implements ShareAccess {
     public ShareLink(ActorSystem<?> system, Duration answerWithin, FirstUse regions) {
         this.system = system;
         this.answerWithin = answerWithin;
-        this.asks = new EntityAsks(system, regions, WORDS);
+        this.asks = new EntityAsks(system, regions, ERRORS);
     }
 
     @Override

@@ -38,25 +38,26 @@ public final class MarkerSender implements MarkerRoute {
     private final ActorSystem<?> system;
     private final int nodeId;
     private final MarkerWriter here;
-    private final Around around;
+    private final Dependencies dependencies;
     private final Duration answerWithin;
 
     /**
      * @param addresses the addresses of the cluster's members, by node id
      * @param controller is asked which topics were deleted, because this node's metadata may lack the newest topics
      */
-    public record Around(
+    public record Dependencies(
             MetadataCache metadata,
             IntFunction<Optional<Address>> addresses,
             GroupAccess groups,
             ControllerAccess controller) {}
 
     /** @param here writes the markers of the partitions that this node leads */
-    public MarkerSender(ActorSystem<?> system, int nodeId, MarkerWriter here, Around around, Duration answerWithin) {
+    public MarkerSender(
+            ActorSystem<?> system, int nodeId, MarkerWriter here, Dependencies dependencies, Duration answerWithin) {
         this.system = system;
         this.nodeId = nodeId;
         this.here = here;
-        this.around = around;
+        this.dependencies = dependencies;
         this.answerWithin = answerWithin;
     }
 
@@ -66,7 +67,7 @@ public final class MarkerSender implements MarkerRoute {
             List<TopicIdPartition> partitions,
             List<String> groups,
             ActorRef<MarkersAnswered> replyTo) {
-        MetadataImage image = around.metadata().image();
+        MetadataImage image = dependencies.metadata().image();
         Map<Integer, List<TopicIdPartition>> byLeader = new HashMap<>();
         List<TopicIdPartition> unknown = new ArrayList<>();
         for (TopicIdPartition each : partitions) {
@@ -99,7 +100,7 @@ public final class MarkerSender implements MarkerRoute {
         }
         Optional<Address> there = leader == PartitionImage.NO_LEADER
                 ? Optional.empty()
-                : around.addresses().apply(leader);
+                : dependencies.addresses().apply(leader);
         if (there.isPresent()) WellKnown.tell(system, there.get(), MarkerWriter.NAME, message);
         else
             refuse(
@@ -119,7 +120,8 @@ public final class MarkerSender implements MarkerRoute {
             TransactionMarker marker, List<TopicIdPartition> unknown, ActorRef<MarkersAnswered> replyTo) {
         List<TopicId> topics =
                 unknown.stream().map(TopicIdPartition::topic).distinct().toList();
-        around.controller()
+        dependencies
+                .controller()
                 .<DeletedTopics>ask(to -> new FindDeletedTopics(topics, to))
                 .whenComplete((answer, failure) -> {
                     List<TopicIdPartition> deleted = failure != null
@@ -135,7 +137,8 @@ public final class MarkerSender implements MarkerRoute {
     }
 
     private void send(TransactionMarker marker, String group, ActorRef<MarkersAnswered> replyTo) {
-        around.groups()
+        dependencies
+                .groups()
                 .<GroupReply.TransactionEnded>ask(
                         group, answerWithin, to -> new GroupCommand.EndTransaction(marker, to))
                 .whenComplete((ended, failure) -> {

@@ -38,8 +38,8 @@ public final class TransactionLink implements TransactionAccess {
     /** Limited because ids are part of entity and persistence ids, and many are sent in one message between nodes. */
     private static final int ID_CHARS_MAX = 4_096;
 
-    private static final EntityAsks.Words WORDS =
-            new EntityAsks.Words(ErrorCode.NOT_COORDINATOR, "the transactional id's coordinator");
+    private static final EntityAsks.Errors ERRORS =
+            new EntityAsks.Errors(ErrorCode.NOT_COORDINATOR, "the transactional id's coordinator");
 
     private final ActorSystem<?> system;
     private final MetadataCache metadata;
@@ -56,7 +56,7 @@ public final class TransactionLink implements TransactionAccess {
         this.system = system;
         this.metadata = metadata;
         this.answerWithin = answerWithin;
-        this.asks = new EntityAsks(system, regions, WORDS);
+        this.asks = new EntityAsks(system, regions, ERRORS);
     }
 
     @Override

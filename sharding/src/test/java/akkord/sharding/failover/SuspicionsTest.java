@@ -16,7 +16,7 @@ class SuspicionsTest {
     void theFirstEvidenceIsReportedAndMoreOfTheSameIsNot() {
         assertThat(suspicions.evidence(2, Verdict.SILENT)).contains(new Report(2, NodeStatus.UNREACHABLE));
         assertThat(suspicions.evidence(2, Verdict.SILENT)).isEmpty();
-        assertThat(suspicions.akkaSays(2, NodeStatus.DOWN)).contains(new Report(2, NodeStatus.DOWN));
+        assertThat(suspicions.membershipChanged(2, NodeStatus.DOWN)).contains(new Report(2, NodeStatus.DOWN));
     }
 
     /** Cut off from this node only, it may have told the controller in between that it is there. */
@@ -31,29 +31,29 @@ class SuspicionsTest {
     void nothingIsReportedInANodesFavour() {
         suspicions.evidence(2, Verdict.SILENT);
         assertThat(suspicions.evidence(2, Verdict.FINE)).isEmpty();
-        assertThat(suspicions.standing()).isEmpty();
+        assertThat(suspicions.current()).isEmpty();
     }
 
     @Test
     void whatAkkaSaysStandsWhileTheNodeAnswers() {
-        suspicions.akkaSays(2, NodeStatus.LEAVING);
+        suspicions.membershipChanged(2, NodeStatus.LEAVING);
         suspicions.evidence(2, Verdict.FINE);
-        assertThat(suspicions.standing()).containsExactly(new Report(2, NodeStatus.LEAVING));
+        assertThat(suspicions.current()).containsExactly(new Report(2, NodeStatus.LEAVING));
     }
 
     @Test
     void aNewControllerIsToldAllThatStands() {
         suspicions.evidence(3, Verdict.GONE);
-        suspicions.akkaSays(2, NodeStatus.LEAVING);
-        assertThat(suspicions.standing())
+        suspicions.membershipChanged(2, NodeStatus.LEAVING);
+        assertThat(suspicions.current())
                 .containsExactly(new Report(2, NodeStatus.LEAVING), new Report(3, NodeStatus.UNREACHABLE));
     }
 
     @Test
     void aNewProcessIsNotHeldForItsFormer() {
-        suspicions.akkaSays(2, NodeStatus.DOWN);
-        suspicions.begunAnew(2);
-        assertThat(suspicions.standing()).isEmpty();
+        suspicions.membershipChanged(2, NodeStatus.DOWN);
+        suspicions.rejoined(2);
+        assertThat(suspicions.current()).isEmpty();
         assertThat(suspicions.evidence(2, Verdict.GONE)).contains(new Report(2, NodeStatus.UNREACHABLE));
     }
 }

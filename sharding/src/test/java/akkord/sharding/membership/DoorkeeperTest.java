@@ -59,7 +59,7 @@ class DoorkeeperTest {
         up.receiveMessage(Duration.ofSeconds(30));
 
         AtomicBoolean journalIsThere = new AtomicBoolean();
-        ClusterJoin.Inside inside = new ClusterJoin.Inside(
+        ClusterJoin.LocalState local = new ClusterJoin.LocalState(
                 () -> null,
                 () -> MetadataImage.EMPTY,
                 Set::of,
@@ -68,7 +68,7 @@ class DoorkeeperTest {
                 journalIsThere::get);
         Admission admission = new Admission(1, "a:1", 7, Duration.ofMinutes(5), Duration.ofSeconds(10), false, false);
         ActorRef<Hello> doorkeeper =
-                kit.spawn(Doorkeeper.create(admission, inside, () -> true, caller -> {}, Clock.systemUTC()));
+                kit.spawn(Doorkeeper.create(admission, local, () -> true, caller -> {}, Clock.systemUTC()));
 
         Answer early = ask(doorkeeper);
         assertThat(early.kind()).isEqualTo(Kind.NOT_IN_A_CLUSTER);
@@ -96,7 +96,7 @@ class DoorkeeperTest {
             HostPort there = HostPort.parse(
                     Doorkeeper.hostPort(Cluster.get(other.system()).selfMember().address()));
             ClusterJoin.Start start = new ClusterJoin.Start(1, List.of(there), new Formation.AtOnce(), true);
-            ClusterJoin.Inside inside = new ClusterJoin.Inside(
+            ClusterJoin.LocalState local = new ClusterJoin.LocalState(
                     () -> "ours",
                     () -> MetadataImage.EMPTY,
                     () -> Set.of(1, 2),
@@ -112,7 +112,7 @@ class DoorkeeperTest {
                     second,
                     Duration.ofMinutes(5),
                     second);
-            ClusterJoin.join(kit.system(), start, bounds, Clock.systemUTC(), inside);
+            ClusterJoin.join(kit.system(), start, bounds, Clock.systemUTC(), local);
             Hello hello = heard.receiveMessage(Duration.ofSeconds(30));
             assertThat(hello.votesAnew()).isFalse();
             assertThat(hello.clusterId()).isEqualTo("ours");

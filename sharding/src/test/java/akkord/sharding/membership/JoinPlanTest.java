@@ -53,8 +53,8 @@ class JoinPlanTest {
         assertThat(plan.next(100)).isEqualTo(new Step.Ask());
         assertThat(plan.next(60_000)).isEqualTo(new Step.Ask());
         assertThat(plan.wantsToForm(100)).isFalse();
-        assertThat(plan.standing(100)).contains("are in no cluster", "without --join");
-        assertThat(plan.standing(60_000)).isEqualTo("none of the nodes a:1 answers");
+        assertThat(plan.status(100)).contains("are in no cluster", "without --join");
+        assertThat(plan.status(60_000)).isEqualTo("none of the nodes a:1 answers");
     }
 
     @Test
@@ -78,7 +78,7 @@ class JoinPlanTest {
         wiped.answered(answer(Kind.NOT_IN_A_CLUSTER, 2, B), 20);
         wiped.answered(answer(Kind.NOT_IN_A_CLUSTER, 3, C), 20);
         assertThat(wiped.next(30)).isEqualTo(new Step.Ask());
-        assertThat(wiped.standing(30)).contains("belong to cluster ours", "data folder is empty");
+        assertThat(wiped.status(30)).contains("belong to cluster ours", "data folder is empty");
         wiped.answered(answer(Kind.COME_IN, 2, B), 40);
         assertThat(wiped.next(50)).isEqualTo(new Step.Join(List.of(B)));
     }
@@ -174,7 +174,7 @@ class JoinPlanTest {
         plan.answered(new Answer(Kind.ID_IN_USE, 3, "c:1", "ours", "d:7", 0, 0, false), 10);
         assertThat(plan.next(20)).isEqualTo(new Step.Ask());
         assertThat(plan.asked()).contains(new HostPort("d", 7));
-        assertThat(plan.standing(20)).contains("node id 2 is still held", "d:7");
+        assertThat(plan.status(20)).contains("node id 2 is still held", "d:7");
     }
 
     @Test
@@ -185,7 +185,7 @@ class JoinPlanTest {
         assertThat(plan.asked()).contains(A);
         plan.answered(new Answer(Kind.VOTE_STANDS, 1, A.toString(), "ours", "", 0, 0, false), 30);
         assertThat(plan.next(40)).isEqualTo(new Step.Ask());
-        assertThat(plan.standing(40)).contains("node 3 voted in the journal and has lost its own", "majority");
+        assertThat(plan.status(40)).contains("node 3 voted in the journal and has lost its own", "majority");
         plan.answered(answer(Kind.COME_IN, 1, A), 50);
         assertThat(plan.next(60)).isEqualTo(new Step.Join(List.of(A)));
     }

@@ -47,12 +47,16 @@ class JoinedClusterTest {
     @Test
     void anotherClusterIsOneWhoseMembersDoNotBecomeMembersOfThisOne() {
         answered(Kind.COME_IN, "a:1", FIRST_LIFE, false, 1_000);
-        assertThat(joined.isNotTheOnlyOne(4_000)).as("news may be on their way").isFalse();
-        assertThat(joined.isNotTheOnlyOne(4_001)).isTrue();
+        assertThat(joined.seesAnotherCluster(4_000))
+                .as("news may be on their way")
+                .isFalse();
+        assertThat(joined.seesAnotherCluster(4_001)).isTrue();
         joined.hasMember("a:1", FIRST_LIFE);
-        assertThat(joined.isNotTheOnlyOne(4_001)).isFalse();
+        assertThat(joined.seesAnotherCluster(4_001)).isFalse();
         answered(Kind.COME_IN, "b:1", FIRST_LIFE, false, 5_000);
         answered(Kind.NOT_IN_A_CLUSTER, "b:1", FIRST_LIFE, true, 6_000);
-        assertThat(joined.isNotTheOnlyOne(9_000)).as("it has ended meanwhile").isFalse();
+        assertThat(joined.seesAnotherCluster(9_000))
+                .as("it has ended meanwhile")
+                .isFalse();
     }
 }

@@ -95,7 +95,7 @@ final class SimulatedNode {
         cluster.members.forEach(member -> {
             if (member.node() != this) joined.hasMember(member.node().address().toString(), member.system());
         });
-        boolean lost = phase == Phase.JOINING ? joined.hasEnded(world.now) : joined.isNotTheOnlyOne(world.now);
+        boolean lost = phase == Phase.JOINING ? joined.hasEnded(world.now) : joined.seesAnotherCluster(world.now);
         if (lost) world.leaves(this);
         return plan.asked().stream().filter(other -> !other.equals(address())).toList();
     }

@@ -44,26 +44,26 @@ class StrayFoldersTest {
 
     @Test
     void whatTheClusterKnowsToBeGoneOrElsewhereGoes() {
-        assertThat(of(0, DELETED)).isEqualTo(StrayFolders.GOES);
-        assertThat(of(1, ORDERS)).isEqualTo(StrayFolders.GOES);
+        assertThat(of(0, DELETED)).isEqualTo(StrayFolders.DELETE);
+        assertThat(of(1, ORDERS)).isEqualTo(StrayFolders.DELETE);
     }
 
     @Test
     void whatThisNodeHoldsIsNeverTouched() {
-        assertThat(of(0, ORDERS)).isEqualTo(StrayFolders.IS_NEEDED);
-        assertThat(of(2, ORDERS)).as("more partitions than are known").isEqualTo(StrayFolders.IS_NEEDED);
+        assertThat(of(0, ORDERS)).isEqualTo(StrayFolders.ASSIGNED);
+        assertThat(of(2, ORDERS)).as("more partitions than are known").isEqualTo(StrayFolders.ASSIGNED);
     }
 
     /** A controller restored from a copy may say that a node does not hold what was moved there since. */
     @Test
     void recordsOfAnEpochThatTheClusterDoesNotKnowStay() {
-        assertThat(of(1, ORDERS, 1)).isEqualTo(StrayFolders.STAYS);
-        assertThat(of(1, DELETED, 1)).isEqualTo(StrayFolders.GOES);
+        assertThat(of(1, ORDERS, 1)).isEqualTo(StrayFolders.KEEP);
+        assertThat(of(1, DELETED, 1)).isEqualTo(StrayFolders.DELETE);
     }
 
     @Test
     void whatNobodyKnowsStays() {
-        assertThat(of(0, new TopicId(3, 3))).isEqualTo(StrayFolders.STAYS);
-        assertThat(of(0, null)).isEqualTo(StrayFolders.STAYS);
+        assertThat(of(0, new TopicId(3, 3))).isEqualTo(StrayFolders.KEEP);
+        assertThat(of(0, null)).isEqualTo(StrayFolders.KEEP);
     }
 }

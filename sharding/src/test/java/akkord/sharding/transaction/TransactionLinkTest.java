@@ -122,7 +122,7 @@ class TransactionLinkTest {
                 system,
                 NODE,
                 new MarkerWriter(new OnePartition(partition()), metadata(2)),
-                new MarkerSender.Around(metadata(2), node -> Optional.empty(), new Groups(), new Controller()),
+                new MarkerSender.Dependencies(metadata(2), node -> Optional.empty(), new Groups(), new Controller()),
                 PATIENCE);
         FirstUse regions = new FirstUse(() -> TransactionSharding.start(
                 system,

@@ -151,7 +151,8 @@ public final class ConsumeCommand implements Callable<Integer> {
         if (queue && uncommitted)
             throw Invocation.misuse(
                     spec, "--uncommitted does not go with --queue: the group has a setting, share.isolation.level.");
-        if (group == null && queue) throw Invocation.misuse(spec, "--queue goes with --group: whose queue is it?");
+        if (group == null && queue)
+            throw Invocation.misuse(spec, "--queue goes with --group: name the share group to read from.");
         RecordFormat recordFormat;
         StartingPoint start;
         try {

@@ -20,13 +20,13 @@ record RestartReason(Status.Code code, String message) {
      */
     static @Nullable RestartReason of(PartitionRecords refused, boolean isKnown) {
         Status.Code code = Status.fromCodeValue(refused.getError().getCode()).getCode();
-        return canBeMended(code, isKnown)
+        return isRecoverable(code, isKnown)
                 ? new RestartReason(code, refused.getError().getMessage())
                 : null;
     }
 
     /** True for a missing leader, a recreated topic, and records that were deleted before they were read. */
-    static boolean canBeMended(Status.Code code, boolean isKnown) {
+    static boolean isRecoverable(Status.Code code, boolean isKnown) {
         return code == Status.Code.UNAVAILABLE
                 || code == Status.Code.NOT_FOUND
                 || (code == Status.Code.OUT_OF_RANGE && isKnown);

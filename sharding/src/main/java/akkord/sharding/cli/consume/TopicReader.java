@@ -86,7 +86,7 @@ final class TopicReader {
             interruption = printer.printAll(answers);
         } catch (ServerRefusedException refused) {
             boolean isKnown = !printer.positions().isEmpty();
-            if (!follow || !RestartReason.canBeMended(refused.code(), isKnown)) throw refused;
+            if (!follow || !RestartReason.isRecoverable(refused.code(), isKnown)) throw refused;
             interruption = new RestartReason(refused.code(), String.valueOf(refused.getMessage()));
         }
         if (interruption == null || isClosed()) return null;

@@ -95,7 +95,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
         try {
             stream.send(written);
         } catch (ServerRefusedException lost) {
-            goOn(lost);
+            failOver(lost);
         }
     }
 
@@ -120,19 +120,19 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
                 stream.finish(atMost);
                 return;
             } catch (ServerRefusedException lost) {
-                goOn(lost);
+                failOver(lost);
             }
         }
     }
 
     /** Connects to another node and resends the unanswered requests. Those already written are deduplicated. */
-    private void goOn(ServerRefusedException lost) throws InterruptedException {
+    private void failOver(ServerRefusedException lost) throws InterruptedException {
         ServerRefusedException why = lost;
         while (true) {
             node = servers.instead(node, why);
             stream = node.produceStream(this::answered);
             try {
-                for (ProduceRequest request : again()) stream.send(request);
+                for (ProduceRequest request : requestsToResend()) stream.send(request);
                 return;
             } catch (ServerRefusedException alsoLost) {
                 why = alsoLost;
@@ -140,13 +140,13 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
         }
     }
 
-    private synchronized List<ProduceRequest> again() {
-        List<ProduceRequest> again = unanswered.stream()
+    private synchronized List<ProduceRequest> requestsToResend() {
+        List<ProduceRequest> requestsToResend = unanswered.stream()
                 .map(request -> request.toBuilder().setTransaction(transaction).build())
                 .toList();
         unanswered.clear();
-        unanswered.addAll(again);
-        return again;
+        unanswered.addAll(requestsToResend);
+        return requestsToResend;
     }
 
     @Override

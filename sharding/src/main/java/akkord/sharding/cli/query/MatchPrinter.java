@@ -93,7 +93,7 @@ final class MatchPrinter {
                     + progress.getError().getMessage());
         if (progress.getUnreadableBatches() > 0)
             tell(partition + " has " + Quantities.count(progress.getUnreadableBatches(), "batch", "batches")
-                    + " that cannot be read, so that nobody knows what is in there.");
+                    + " that cannot be read and may contain matches.");
     }
 
     private void tell(String what) {
