@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Questions to sharded entities, each of which is answered: by the entity, or with a refusal when it has taken too long,
- * a node was lost that may have been asked, or this node stops. Any thread.
+ * Sends requests to sharded entities. Each request completes with the entity's reply, or fails on a timeout, on the
+ * loss of any node, or when this node stops. Thread-safe.
  */
 public final class EntityAsks {
 
@@ -31,56 +31,56 @@ public final class EntityAsks {
 
     private final ActorSystem<?> system;
     private final FirstUse regions;
-    private final Words words;
+    private final Errors errors;
     private volatile boolean stopping;
     private final Set<CompletableFuture<?>> asked = ConcurrentHashMap.newKeySet();
 
     /**
-     * How it is said that nobody has answered.
+     * Builds the errors for requests that got no reply.
      *
-     * @param whom such as "the group's coordinator"
+     * @param target such as "the group's coordinator"
      */
-    public record Words(ErrorCode code, String whom) {
+    public record Errors(ErrorCode code, String target) {
 
         RefusedException stops() {
-            return new RefusedException(code, "this node stops: ask another one for " + whom);
+            return new RefusedException(code, "this node stops: ask another one for " + target);
         }
 
         RefusedException cannotAsk() {
-            return new RefusedException(code, "this node cannot ask " + whom + " now");
+            return new RefusedException(code, "this node cannot ask " + target + " now");
         }
 
         RefusedException unanswered(Duration atMost) {
-            return new RefusedException(code, whom + " did not answer within " + atMost.toMillis() + " ms");
+            return new RefusedException(code, target + " did not answer within " + atMost.toMillis() + " ms");
         }
 
         RefusedException elsewhere() {
-            return new RefusedException(code, whom + " does not run on this node: look it up again");
+            return new RefusedException(code, target + " does not run on this node: look it up again");
         }
 
         RefusedException nodeLost() {
             return new RefusedException(
-                    code, "a node of the cluster was lost that may have been asked for " + whom + ": ask again");
+                    code, "a node of the cluster was lost that may have been asked for " + target + ": ask again");
         }
     }
 
-    /** @param regions without which nobody can be asked */
-    public EntityAsks(ActorSystem<?> system, FirstUse regions, Words words) {
+    /** @param regions starts the shard regions, which every request needs */
+    public EntityAsks(ActorSystem<?> system, FirstUse regions, Errors errors) {
         this.system = system;
         this.regions = regions;
-        this.words = words;
+        this.errors = errors;
     }
 
-    /** @param to looked for when it can be found */
+    /** @param to resolves the entity; called only after the regions have started */
     public <C, R> CompletionStage<R> ask(
             Supplier<RecipientRef<C>> to, Duration atMost, Function<ActorRef<R>, ? extends C> command) {
-        if (stopping) return CompletableFuture.failedFuture(words.stops());
+        if (stopping) return CompletableFuture.failedFuture(errors.stops());
         if (regions.isStarted()) return ask(to.get(), atMost, command);
         return regions.begin()
                 .handle((started, failure) -> {
                     if (failure == null) return started;
-                    LOG.warn("{} cannot be asked here", words.whom(), failure);
-                    throw words.cannotAsk();
+                    LOG.warn("{} cannot be asked here", errors.target(), failure);
+                    throw errors.cannotAsk();
                 })
                 .thenCompose(started -> ask(to.get(), atMost, command));
     }
@@ -90,11 +90,11 @@ public final class EntityAsks {
         CompletableFuture<R> answer = Asks.<C, R>ask(system, to, atMost, command)
                 .handle((reply, failure) -> {
                     if (failure == null) return reply;
-                    if (!isTimeout(failure)) LOG.warn("{} could not be asked", words.whom(), failure);
-                    throw words.unanswered(atMost);
+                    if (!isTimeout(failure)) LOG.warn("{} could not be asked", errors.target(), failure);
+                    throw errors.unanswered(atMost);
                 });
         asked.add(answer);
-        if (stopping) answer.completeExceptionally(words.stops());
+        if (stopping) answer.completeExceptionally(errors.stops());
         answer.whenComplete((reply, failure) -> asked.remove(answer));
         return answer;
     }
@@ -120,12 +120,12 @@ public final class EntityAsks {
                                 new LocalRequest(command.apply(replyTo.narrow()), awaited::get), replyTo.narrow()))
                 .whenComplete((reply, failure) -> awaited.set(false))
                 .thenApply(reply -> {
-                    if (located.isInstance(reply)) throw words.elsewhere();
+                    if (located.isInstance(reply)) throw errors.elsewhere();
                     return (R) reply;
                 });
     }
 
-    /** What is not answered is lost where nobody can be asked. */
+    /** Sends a command without a reply. It is dropped if the regions have not started or the node is stopping. */
     public <C> void tell(Supplier<RecipientRef<C>> to, C command) {
         if (!stopping && regions.isStarted()) to.get().tell(command);
     }
@@ -135,14 +135,14 @@ public final class EntityAsks {
                 || (failure instanceof CompletionException && failure.getCause() instanceof TimeoutException);
     }
 
-    /** The doors of this node close: whoever waits at them is to ask elsewhere, and keeps nobody from stopping. */
+    /** Fails all pending and future requests, so that clients retry on another node and do not delay the shutdown. */
     public void stop() {
         stopping = true;
-        for (CompletableFuture<?> answer : asked) answer.completeExceptionally(words.stops());
+        for (CompletableFuture<?> answer : asked) answer.completeExceptionally(errors.stops());
     }
 
-    /** A node is gone, and who knows what was asked of it: whoever waits had better ask again. */
+    /** Fails all pending requests, because any of them may have gone to the lost node. Clients retry. */
     public void nodeLost() {
-        for (CompletableFuture<?> answer : asked) answer.completeExceptionally(words.nodeLost());
+        for (CompletableFuture<?> answer : asked) answer.completeExceptionally(errors.nodeLost());
     }
 }

@@ -42,15 +42,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this node a member: asks the nodes it knows of, over and over, and joins their cluster or forms one as
- * {@link JoinPlan} says. It goes on asking until it has been taken in, and later whenever the journal has no leader: where the
- * cluster has ended, or another one works, the node begins anew (see {@link JoinedCluster}). Also puts this node's own doorkeeper
- * in place, who answers those that ask.
+ * Makes this node a cluster member: polls the known nodes, then joins their cluster or forms one as {@link JoinPlan}
+ * decides. It keeps polling until it is admitted, and later whenever the journal has no leader. If the cluster has
+ * ended or another one exists, the node restarts (see {@link JoinedCluster}). Also starts this node's {@link
+ * Doorkeeper}, which answers join requests.
  */
 public final class ClusterJoin {
 
     /**
-     * What a node knows of itself and others before it joins.
+     * The node's state before it joins.
      *
      * @param others addresses of nodes that may be in the cluster
      * @param votesAnew see {@link Hello#votesAnew}
@@ -58,15 +58,16 @@ public final class ClusterJoin {
     public record Start(int nodeId, Collection<HostPort> others, Formation formation, boolean votesAnew) {}
 
     /**
-     * What this node compares those with who ask it.
+     * The local state against which join requests are checked.
      *
-     * @param clusterId of the data folder; null before it has been in a cluster
-     * @param image empty before the controller was heard
-     * @param voters of the journal; none while it does not run here
-     * @param takesIn whether others may join: not before a new cluster's journal is there, lest they be left without one
-     * @param journalIsLed whether this node can tell that the journal has a leader; true where it has no part of it
+     * @param clusterId the data folder's cluster id; null before it has been in a cluster
+     * @param image the metadata; empty until the controller has sent it
+     * @param voters the journal's voters; empty while the journal does not run here
+     * @param takesIn whether others may join; false until a new cluster's journal exists, so that they are not left
+     *     without one
+     * @param journalIsLed whether this node sees a leader of the journal; always true if it has no journal
      */
-    public record Inside(
+    public record LocalState(
             Supplier<@Nullable String> clusterId,
             Supplier<MetadataImage> image,
             Supplier<Set<Integer>> voters,
@@ -82,19 +83,19 @@ public final class ClusterJoin {
 
     private enum Tick implements Command {
         ASK,
-        TELL,
+        LOG_STATUS,
         GIVE_UP
     }
 
-    /** An answer counts for so many intervals: the nodes are asked in each. */
+    /** An answer stays valid for this many polling intervals. */
     private static final int FRESH_INTERVALS = 6;
 
-    private static final Duration TELL_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
 
-    private static final Duration TELL_INTERVAL_MAX = Duration.ofMinutes(5);
+    private static final Duration LOG_INTERVAL_MAX = Duration.ofMinutes(5);
 
-    /** How often a member looks whether the journal has a leader. */
-    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+    /** How often a member checks that the journal has a leader. */
+    private static final Duration LEADER_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
 
@@ -107,13 +108,13 @@ public final class ClusterJoin {
     private final Cluster cluster;
     private final HostPort self;
     private final ActorRef<Answer> answers;
-    private final Inside inside;
+    private final LocalState local;
     private final Set<String> callers;
     private final AtomicBoolean bound;
     private final Duration patience;
     private final long begunNanos = System.nanoTime();
     private final JoinPlan plan;
-    private Duration tellInterval = TELL_INTERVAL;
+    private Duration logInterval = LOG_INTERVAL;
     private boolean formed;
     private JoinedCluster joined;
 
@@ -123,7 +124,7 @@ public final class ClusterJoin {
             Start start,
             Joining bounds,
             Clock clock,
-            Inside inside,
+            LocalState local,
             Set<String> callers,
             AtomicBoolean bound,
             CompletableFuture<Boolean> up) {
@@ -132,7 +133,7 @@ public final class ClusterJoin {
         this.start = start;
         this.bounds = bounds;
         this.clock = clock;
-        this.inside = inside;
+        this.local = local;
         this.callers = callers;
         this.bound = bound;
         this.up = up;
@@ -149,25 +150,25 @@ public final class ClusterJoin {
                 start.formation(),
                 freshness,
                 bounds.lookAround(),
-                // the rest is for forming it
+                // the other half of the promise is the time for forming the cluster
                 bounds.formPromise().dividedBy(2),
                 nowMillis());
     }
 
-    /** Only grows, and is never 0: that would mean that it is not known. */
+    /** A monotonic clock that is never 0, because 0 means unknown. */
     private long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) + 1;
     }
 
     /**
-     * Completes when this node is up, with whether it has formed the cluster; fails with a sentence when the cluster does not want it
-     * or none is found, and with {@link ClusterLostException} when the cluster has ended meanwhile. If that is seen later, the
-     * node removes itself from its cluster.
+     * Completes when this node is up, with whether it formed the cluster. Fails with {@link ClusterJoinException} if
+     * the cluster refuses the node or none is found, and with {@link ClusterLostException} if the cluster ends during
+     * the join. If that is detected later, the node downs itself.
      *
-     * @param inside what those who ask are compared with
+     * @param local the state against which join requests of other nodes are checked
      */
     public static CompletionStage<Boolean> join(
-            ActorSystem<?> system, Start start, Joining bounds, Clock clock, Inside inside) {
+            ActorSystem<?> system, Start start, Joining bounds, Clock clock, LocalState local) {
         Address self = Cluster.get(system).selfMember().address();
         Admission admission = new Admission(
                 start.nodeId(),
@@ -180,10 +181,10 @@ public final class ClusterJoin {
         AtomicBoolean bound = new AtomicBoolean();
         Set<String> callers = ConcurrentHashMap.newKeySet();
         system.systemActorOf(
-                Doorkeeper.create(admission, inside, bound::get, callers::add, clock), Doorkeeper.NAME, Props.empty());
+                Doorkeeper.create(admission, local, bound::get, callers::add, clock), Doorkeeper.NAME, Props.empty());
         CompletableFuture<Boolean> up = new CompletableFuture<>();
         Behavior<Command> join = Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new ClusterJoin(context, timers, start, bounds, clock, inside, callers, bound, up).begin()));
+                timers -> new ClusterJoin(context, timers, start, bounds, clock, local, callers, bound, up).begin()));
         system.systemActorOf(join, "cluster-join", Props.empty());
         return up;
     }
@@ -192,7 +193,7 @@ public final class ClusterJoin {
         ActorRef<SelfUp> selfUp = context.messageAdapter(SelfUp.class, event -> new Up());
         cluster.subscriptions().tell(Subscribe.create(selfUp, SelfUp.class));
         timers.startSingleTimer(Tick.GIVE_UP, bounds.timeout());
-        timers.startSingleTimer(Tick.TELL, tellInterval);
+        timers.startSingleTimer(Tick.LOG_STATUS, logInterval);
         return onAsk();
     }
 
@@ -201,21 +202,21 @@ public final class ClusterJoin {
                 .onMessage(Answered.class, answered -> onAnswer(answered.answer()))
                 .onMessage(Up.class, isUp -> onUp())
                 .onMessageEquals(Tick.ASK, this::onAsk)
-                .onMessageEquals(Tick.TELL, () -> tell(plan.standing(nowMillis())))
-                .onMessageEquals(Tick.GIVE_UP, () -> failed(ClusterJoinException.inVain(plan.standing(nowMillis()))))
+                .onMessageEquals(Tick.LOG_STATUS, () -> logStatus(plan.status(nowMillis())))
+                .onMessageEquals(Tick.GIVE_UP, () -> failed(ClusterJoinException.timedOut(plan.status(nowMillis()))))
                 .build();
     }
 
-    /** Akka asks the members to take this node in until one does. */
+    /** Waits while Akka sends join requests to the members until one accepts. */
     private Behavior<Command> joining() {
         return Behaviors.receive(Command.class)
                 .onMessage(Up.class, isUp -> onUp())
                 .onMessage(Answered.class, answered -> onAnswerOfMember(answered.answer()))
                 .onMessageEquals(Tick.ASK, this::onAskWhileJoining)
-                .onMessageEquals(Tick.TELL, () -> tell("its members have not taken this node in yet"))
+                .onMessageEquals(Tick.LOG_STATUS, () -> logStatus("its members have not taken this node in yet"))
                 .onMessageEquals(
                         Tick.GIVE_UP,
-                        () -> failed(ClusterJoinException.inVain(
+                        () -> failed(ClusterJoinException.timedOut(
                                 "the cluster's members have not taken this node in; look at their logs")))
                 .onAnyMessage(late -> Behaviors.same())
                 .build();
@@ -224,7 +225,7 @@ public final class ClusterJoin {
     private Behavior<Command> member() {
         return Behaviors.receive(Command.class)
                 .onMessage(Answered.class, answered -> onAnswerOfMember(answered.answer()))
-                .onMessageEquals(Tick.ASK, this::onLook)
+                .onMessageEquals(Tick.ASK, this::onLeaderCheck)
                 .onAnyMessage(late -> Behaviors.same())
                 .build();
     }
@@ -237,23 +238,23 @@ public final class ClusterJoin {
         return asking();
     }
 
-    /** Of a member nobody must believe any more that it has forgotten how it voted: its vote would be taken back when it stops. */
+    /** A member must not claim a lost journal any more, or its vote would be removed when it stops. */
     private void askAsMember() {
         ask(others(), false, false);
     }
 
-    private void ask(Collection<HostPort> whom, boolean wantsToForm, boolean votesAnew) {
+    private void ask(Collection<HostPort> nodes, boolean wantsToForm, boolean votesAnew) {
         Hello hello = new Hello(
                 Handshake.PROTOCOL_VERSION,
                 start.nodeId(),
                 self.toString(),
-                inside.clusterId().get(),
+                local.clusterId().get(),
                 clock.millis(),
                 wantsToForm,
                 votesAnew,
                 nowMillis(),
                 answers);
-        whom.forEach(address -> Doorkeeper.ask(context.getSystem(), address, hello));
+        nodes.forEach(address -> Doorkeeper.ask(context.getSystem(), address, hello));
     }
 
     private Behavior<Command> onAnswer(Answer answer) {
@@ -265,7 +266,7 @@ public final class ClusterJoin {
         Step step = plan.next(nowMillis());
         if (step instanceof Step.GiveUp giveUp) return failed(ClusterJoinException.refused(giveUp.why()));
         if (step instanceof Step.Ask) return asking();
-        // before anybody can take this node for a member: it promises nothing any more
+        // stop making promises before any node can count this one as a member
         bound.set(true);
         joined = new JoinedCluster(patience, nowMillis());
         if (step instanceof Step.Join join) {
@@ -295,15 +296,18 @@ public final class ClusterJoin {
         return Behaviors.same();
     }
 
-    /** Without a leader of the journal this cluster does not work. Another one may, if this one was cut off when it began. */
-    private Behavior<Command> onLook() {
-        timers.startSingleTimer(Tick.ASK, LOOK_INTERVAL);
-        if (inside.journalIsLed().getAsBoolean()) {
+    /**
+     * Without a journal leader this cluster does not work. Checks whether another one was formed while this one was cut
+     * off.
+     */
+    private Behavior<Command> onLeaderCheck() {
+        timers.startSingleTimer(Tick.ASK, LEADER_CHECK_INTERVAL);
+        if (local.journalIsLed().getAsBoolean()) {
             joined = new JoinedCluster(patience, nowMillis());
             return Behaviors.same();
         }
         learnMembers();
-        if (joined.isNotTheOnlyOne(nowMillis())) {
+        if (joined.seesAnotherCluster(nowMillis())) {
             LOG.warn(
                     "this node's cluster has no majority, and there is another one: the node leaves it and joins anew");
             cluster.manager().tell(new Down(cluster.selfMember().address()));
@@ -321,10 +325,10 @@ public final class ClusterJoin {
                         member.uniqueAddress().longUid());
     }
 
-    /** Whom this node knew of when it started, and has heard of since. */
+    /** The nodes known at the start and those discovered since. */
     private Set<HostPort> others() {
         Set<HostPort> others = new HashSet<>(plan.asked());
-        for (NodeImage node : inside.image().get().nodes().values())
+        for (NodeImage node : local.image().get().nodes().values())
             others.add(new HostPort(node.host(), node.clusterPort()));
         for (Member member : cluster.state().getMembers())
             others.add(HostPort.parse(Doorkeeper.hostPort(member.address())));
@@ -332,19 +336,19 @@ public final class ClusterJoin {
         return others;
     }
 
-    /** Less and less often: a node that was cut off may look for the others for days. */
-    private Behavior<Command> tell(String how) {
+    /** Logs the join status at growing intervals, because a node that is cut off may search for days. */
+    private Behavior<Command> logStatus(String how) {
         LOG.info("looking for the cluster: {}", how);
-        timers.startSingleTimer(Tick.TELL, tellInterval);
-        Duration next = tellInterval.multipliedBy(2);
-        tellInterval = next.compareTo(TELL_INTERVAL_MAX) < 0 ? next : TELL_INTERVAL_MAX;
+        timers.startSingleTimer(Tick.LOG_STATUS, logInterval);
+        Duration next = logInterval.multipliedBy(2);
+        logInterval = next.compareTo(LOG_INTERVAL_MAX) < 0 ? next : LOG_INTERVAL_MAX;
         return Behaviors.same();
     }
 
     private Behavior<Command> onUp() {
         up.complete(formed);
         timers.cancel(Tick.GIVE_UP);
-        timers.startSingleTimer(Tick.ASK, LOOK_INTERVAL);
+        timers.startSingleTimer(Tick.ASK, LEADER_CHECK_INTERVAL);
         return member();
     }
 

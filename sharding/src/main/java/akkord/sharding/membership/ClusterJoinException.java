@@ -12,12 +12,12 @@ public final class ClusterJoinException extends RuntimeException {
         this.refused = refused;
     }
 
-    /** The cluster does not want this node, however often it asks. */
+    /** The cluster refuses this node; retrying does not help. */
     static ClusterJoinException refused(String why) {
         return new ClusterJoinException(why, true);
     }
 
-    static ClusterJoinException inVain(String why) {
+    static ClusterJoinException timedOut(String why) {
         return new ClusterJoinException(why, false);
     }
 

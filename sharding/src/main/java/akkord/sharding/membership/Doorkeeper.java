@@ -13,7 +13,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.sharding.allocation.NodeRole;
 import akkord.sharding.ask.WellKnown;
 import akkord.sharding.membership.Admission.View;
-import akkord.sharding.membership.ClusterJoin.Inside;
+import akkord.sharding.membership.ClusterJoin.LocalState;
 import akkord.sharding.membership.Handshake.Answer;
 import akkord.sharding.membership.Handshake.Hello;
 import akkord.sharding.membership.Handshake.Kind;
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Answers the nodes that ask to join; the rules are {@link Admission}'s. One on every node, under a fixed name. */
+/** Answers join requests by the rules of {@link Admission}. Runs on every node under a fixed name. */
 final class Doorkeeper {
 
     static final String NAME = "doorkeeper";
@@ -33,18 +33,19 @@ final class Doorkeeper {
     private Doorkeeper() {}
 
     /**
-     * @param joins whether this node has asked a cluster to take it in, or formed one
-     * @param callers told the address of each node that asks before that and is not refused: it would refuse this one
+     * @param joins whether this node has started to join or form a cluster
+     * @param callers until then, receives the address of each requesting node that is not refused (a refused one would
+     *     refuse this node too)
      */
     static Behavior<Hello> create(
-            Admission admission, Inside inside, BooleanSupplier joins, Consumer<String> callers, Clock clock) {
+            Admission admission, LocalState local, BooleanSupplier joins, Consumer<String> callers, Clock clock) {
         return Behaviors.setup(context -> {
             Cluster cluster = Cluster.get(context.getSystem());
             return Behaviors.receiveMessage(hello -> {
                 long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-                Answer answer = admission.answer(hello, view(hello, cluster, inside, joins), clock.millis(), nowMillis);
-                if (answer.kind() != Kind.VOTE_STANDS) inside.forgotten().remove(hello.nodeId());
-                else if (!inside.voters().get().isEmpty()) inside.forgotten().add(hello.nodeId());
+                Answer answer = admission.answer(hello, view(hello, cluster, local, joins), clock.millis(), nowMillis);
+                if (answer.kind() != Kind.VOTE_STANDS) local.forgotten().remove(hello.nodeId());
+                else if (!local.voters().get().isEmpty()) local.forgotten().add(hello.nodeId());
                 hello.replyTo().tell(answer);
                 if (!joins.getAsBoolean() && answer.kind() != Kind.REFUSED) callers.accept(hello.address());
                 return Behaviors.same();
@@ -52,28 +53,28 @@ final class Doorkeeper {
         });
     }
 
-    private static View view(Hello hello, Cluster cluster, Inside inside, BooleanSupplier joins) {
-        MetadataImage image = inside.image().get();
-        Map<Integer, String> members = inside.takesIn().getAsBoolean() ? members(cluster) : Map.of();
+    private static View view(Hello hello, Cluster cluster, LocalState local, BooleanSupplier joins) {
+        MetadataImage image = local.image().get();
+        Map<Integer, String> members = local.takesIn().getAsBoolean() ? members(cluster) : Map.of();
         return new View(
-                inside.clusterId().get(),
+                local.clusterId().get(),
                 members,
                 members.isEmpty() && joins.getAsBoolean(),
                 image.nodes().keySet(),
                 image.onlyOn(hello.nodeId()),
-                inside.voters().get(),
+                local.voters().get(),
                 journalLeader(image, cluster),
                 image.featureLevel());
     }
 
-    /** The controller runs beside it. */
+    /** The address of the controller's node, which leads the journal; empty if that is this node or unknown. */
     private static String journalLeader(MetadataImage image, Cluster cluster) {
         NodeImage leader = image.nodes().get(image.controllerNode());
         String address = leader == null ? "" : new HostPort(leader.host(), leader.clusterPort()).toString();
         return address.equals(hostPort(cluster.selfMember().address())) ? "" : address;
     }
 
-    /** To the doorkeeper of another node, which may or may not be there. */
+    /** Sends a join request to another node, which may not be running. */
     static void ask(ActorSystem<?> system, HostPort address, Hello hello) {
         Address self = Cluster.get(system).selfMember().address();
         WellKnown.tell(system, self.protocol() + "://" + self.system() + "@" + address, NAME, hello);

@@ -11,12 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
-/** The engines of Akka's remoting, keyed by the cluster's secret. The handshake decides; nothing is left to verify after it. */
+/**
+ * The TLS engines of Akka's remoting, with keys derived from the cluster secret. The handshake authenticates the peer,
+ * so no session check is needed afterwards.
+ */
 final class ClusterPortTls implements SSLEngineProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPortTls.class);
 
-    /** A node with another secret tries several times a second. */
+    /** The minimum interval between warnings: a node with another secret retries several times a second. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ClusterTls tls;
@@ -25,15 +28,15 @@ final class ClusterPortTls implements SSLEngineProvider {
     ClusterPortTls(ClusterSecret secret, int handshakesMax) {
         tls = new ClusterTls(
                 secret.seeds(),
-                seldom(
+                rateLimited(
                         "a connection among nodes was refused: the other side does not have this node's akkord.cluster.secret"));
         halfHandshakes = new HalfHandshakes(
                 handshakesMax,
-                seldom("closing a connection to the cluster port: it has not finished its handshake, and "
+                rateLimited("closing a connection to the cluster port: it has not finished its handshake, and "
                         + handshakesMax + " later ones have come (akkord.cluster.handshakes-max)"));
     }
 
-    private static Runnable seldom(String warning) {
+    private static Runnable rateLimited(String warning) {
         AtomicLong quietUntilNanos = new AtomicLong(System.nanoTime());
         return () -> {
             long now = System.nanoTime();

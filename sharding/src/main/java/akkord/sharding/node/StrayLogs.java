@@ -17,17 +17,21 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finishes, once all replicas of this node are open, the deletions that it has missed or not come to the end of. */
+/** Completes the log deletions that this node missed or did not finish. Runs once all its replicas are open. */
 final class StrayLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrayLogs.class);
 
-    /** What fits one message among nodes. */
+    /** Keeps a message between nodes below the size limit. */
     private static final int ASKED_AT_ONCE = 1_000;
 
     private StrayLogs() {}
 
-    /** Blocks. @param image by which the replicas were opened */
+    /**
+     * Blocks.
+     *
+     * @param image the metadata with which the replicas were opened
+     */
     static void clear(NodeLogs logs, int nodeId, MetadataImage image, ControllerAccess controller) {
         try {
             logs.forgetAbsent();
@@ -35,12 +39,12 @@ final class StrayLogs {
             Set<TopicId> deleted = deleted(strays, controller);
             for (StrayLog stray : strays) {
                 switch (StrayFolders.of(stray.partition(), stray.topic(), stray.lastEpoch(), nodeId, image, deleted)) {
-                    case GOES -> logs.delete(stray);
-                    case STAYS ->
+                    case DELETE -> logs.delete(stray);
+                    case KEEP ->
                         LOG.warn(
                                 "{} is kept, but the cluster knows nothing of these records: remove it if they are not needed",
                                 stray.folder());
-                    case IS_NEEDED -> LOG.debug("{} is not open yet", stray.folder());
+                    case ASSIGNED -> LOG.debug("{} is not open yet", stray.folder());
                 }
             }
         } catch (IOException e) {

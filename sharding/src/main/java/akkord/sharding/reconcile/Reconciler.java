@@ -20,13 +20,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Compares what the metadata says this node holds with what its replicas were told, and yields the
- * difference as actions. A replica's files are deleted when its topic's id is gone from the metadata, or when a later
- * decision than the one that gave it to this node has given the partition to others.
+ * Compares this node's replicas in the metadata with the assignments already sent, and returns the difference as
+ * actions. A replica's files are deleted when its topic id is gone from the metadata, or when a later partition epoch
+ * has moved the partition to other nodes.
  */
 final class Reconciler {
 
-    /** What to do with one replica. */
+    /** An action on one replica. */
     sealed interface Action {
 
         record AssignReplica(ReplicaId replica, Assign assign) implements Action {}
@@ -39,17 +39,19 @@ final class Reconciler {
     private final int nodeId;
     private final int openingMax;
     private final int minInSync;
-    private final Map<ReplicaId, Assign> told = new HashMap<>();
-    /** Not told yet: no slot is free, or the folder is not. */
+    private final Map<ReplicaId, Assign> sent = new HashMap<>();
+    /** Assignments not sent yet, because no slot is free or the folder is still in use. */
     private final Map<ReplicaId, Assign> waiting = new LinkedHashMap<>();
-    /** Those of {@link #told} that hold a slot until they are open. */
+    /** The replicas in {@link #sent} that hold a slot until they are open. */
     private final Set<ReplicaId> opening = new HashSet<>();
-    /** A folder is named after topic and number: its next replica waits until the former has let go. */
+    /**
+     * Replicas that are closing. A folder is named by topic and partition, so a new replica must wait for the old one.
+     */
     private final Map<TopicPartition, Action.CloseReplica> closing = new HashMap<>();
 
     /**
      * @param openingMax how many replicas may be opening at a time; the others wait
-     * @param minInSync {@code min.insync.replicas} of this node's file
+     * @param minInSync {@code min.insync.replicas} from this node's config file
      */
     Reconciler(int nodeId, int openingMax, int minInSync) {
         this.minInSync = minInSync;
@@ -58,27 +60,27 @@ final class Reconciler {
     }
 
     /**
-     * What must happen for the replicas to be as {@code image} says; repeated calls yield only what is new. What
-     * finds no free slot comes later, from {@link #opened}. News for a replica that was told takes no slot.
+     * The actions that bring the replicas in line with {@code image}; repeated calls return only new ones. Assignments
+     * without a free slot are returned later by {@link #opened}. An update of an assigned replica needs no slot.
      */
     List<Action> reconcile(MetadataImage image) {
         Map<ReplicaId, Assign> wanted = wanted(image);
         List<Action> actions = new ArrayList<>();
-        for (Map.Entry<ReplicaId, Assign> entry : List.copyOf(told.entrySet()))
+        for (Map.Entry<ReplicaId, Assign> entry : List.copyOf(sent.entrySet()))
             if (!wanted.containsKey(entry.getKey())) actions.add(close(entry.getKey(), entry.getValue(), image));
         waiting.clear();
         wanted.forEach((replica, assign) -> {
-            if (!told.containsKey(replica)) waiting.put(replica, assign);
-            else if (!assign.equals(told.put(replica, assign))) actions.add(new Action.AssignReplica(replica, assign));
+            if (!sent.containsKey(replica)) waiting.put(replica, assign);
+            else if (!assign.equals(sent.put(replica, assign))) actions.add(new Action.AssignReplica(replica, assign));
         });
         fillSlots(actions);
         return actions;
     }
 
-    /** Those that are {@code open} give their slots to those that wait. */
+    /** Passes the slots of the replicas that are {@code open} on to waiting ones. */
     List<Action> opened(Predicate<TopicPartition> open) {
         opening.removeIf(replica -> {
-            Assign assign = told.get(replica);
+            Assign assign = sent.get(replica);
             return assign == null || open.test(assign.partition());
         });
         List<Action> actions = new ArrayList<>();
@@ -86,28 +88,28 @@ final class Reconciler {
         return actions;
     }
 
-    /** What was told and is neither {@code open} nor closed: its message may be lost and has to be repeated. */
+    /** The actions to resend: unconfirmed assignments and closes, whose messages may have been lost. */
     List<Action> repeat(Predicate<TopicPartition> open) {
         List<Action> actions = new ArrayList<>(closing.values());
-        told.forEach((replica, assign) -> {
+        sent.forEach((replica, assign) -> {
             if (!open.test(assign.partition())) actions.add(new Action.AssignReplica(replica, assign));
         });
         return actions;
     }
 
-    /** The replica has closed; whoever waits for its folder is next at the following {@link #reconcile}. */
+    /** Notes that a replica has closed. The next {@link #reconcile} assigns a replica that waits for its folder. */
     void closed(ReplicaId replica) {
         closing.values().removeIf(close -> close.replica().equals(replica));
     }
 
-    /** Whether there are replicas that have yet to open, as far as {@link #opened} has heard. */
+    /** Whether any replica has yet to open, as of the last {@link #opened}. */
     boolean isOpening() {
         return !waiting.isEmpty() || !opening.isEmpty();
     }
 
     /** The partitions this node is to hold, also those that still wait for a slot. */
     Collection<TopicPartition> assigned() {
-        return Stream.concat(told.values().stream(), waiting.values().stream())
+        return Stream.concat(sent.values().stream(), waiting.values().stream())
                 .map(Assign::partition)
                 .toList();
     }
@@ -119,25 +121,25 @@ final class Reconciler {
             Assign assign = entry.getValue();
             if (closing.containsKey(assign.partition())) continue;
             next.remove();
-            told.put(entry.getKey(), assign);
+            sent.put(entry.getKey(), assign);
             opening.add(entry.getKey());
             actions.add(new Action.AssignReplica(entry.getKey(), assign));
         }
     }
 
-    private Action close(ReplicaId replica, Assign told, MetadataImage image) {
-        this.told.remove(replica);
+    private Action close(ReplicaId replica, Assign sent, MetadataImage image) {
+        this.sent.remove(replica);
         opening.remove(replica);
         boolean topicIsGone = !image.topicNames().containsKey(replica.topicId());
-        boolean deleteFiles = topicIsGone || hasMoved(told, image);
-        Action.CloseReplica close = new Action.CloseReplica(replica, told.partition(), deleteFiles);
-        closing.put(told.partition(), close);
+        boolean deleteFiles = topicIsGone || hasMoved(sent, image);
+        Action.CloseReplica close = new Action.CloseReplica(replica, sent.partition(), deleteFiles);
+        closing.put(sent.partition(), close);
         return close;
     }
 
-    private static boolean hasMoved(Assign told, MetadataImage image) {
-        return image.partition(told.partition())
-                .filter(now -> now.partitionEpoch() > told.image().partitionEpoch())
+    private static boolean hasMoved(Assign sent, MetadataImage image) {
+        return image.partition(sent.partition())
+                .filter(now -> now.partitionEpoch() > sent.image().partitionEpoch())
                 .isPresent();
     }
 
@@ -159,8 +161,8 @@ final class Reconciler {
     }
 
     /**
-     * Goes with the decisions on partitions: a leader that heard of a lower one before it hears of its successor would
-     * commit what that one lacks.
+     * The setting travels with each assignment. A leader that applied a lower value before it learned of its successor
+     * could commit records that the successor lacks.
      */
     private String minInSync(MetadataImage image) {
         Map<String, String> ofAll = image.nodeConfig().getOrDefault(LiveSettings.ALL_NODES, Map.of());

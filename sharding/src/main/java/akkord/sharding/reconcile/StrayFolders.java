@@ -8,21 +8,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of the folder of a log that no replica of this node has opened. It goes when the cluster knows why it is not
- * needed; what is gone from the metadata by mistake must not be gone from the disk too, so a person decides about the rest.
+ * The decision about a log folder that no replica of this node has opened. It is deleted only if the cluster knows why it
+ * is not needed. The operator decides about the rest, so that a loss of metadata does not also delete the records.
  */
 public enum StrayFolders {
-    /** Its topic was deleted, or the partition was moved to other nodes, while this one was away. */
-    GOES,
+    /** Its topic was deleted, or the partition moved to other nodes, while this node was away. */
+    DELETE,
     /** The cluster does not know its topic, or not the epochs of its records. */
-    STAYS,
-    /** This node is to hold it: a replica will open it. */
-    IS_NEEDED;
+    KEEP,
+    /** The partition is assigned to this node, and a replica will open the folder. */
+    ASSIGNED;
 
     /**
-     * @param topic whose records it holds; null: it does not say
-     * @param lastEpoch of its records, -1 where it does not say
-     * @param deleted topics that the controller knows to have been deleted
+     * @param topic the id of the topic whose records the folder holds; null if unknown
+     * @param lastEpoch the leader epoch of its last records; -1 if unknown
+     * @param deleted the topics that the controller knows to be deleted
      */
     public static StrayFolders of(
             TopicPartition partition,
@@ -31,17 +31,20 @@ public enum StrayFolders {
             int nodeId,
             MetadataImage image,
             Set<TopicId> deleted) {
-        if (topic == null) return STAYS;
-        if (deleted.contains(topic)) return GOES;
+        if (topic == null) return KEEP;
+        if (deleted.contains(topic)) return DELETE;
         return image.topic(topic)
                 .map(known -> of(known, partition.partition(), lastEpoch, nodeId))
-                .orElse(STAYS);
+                .orElse(KEEP);
     }
 
-    /** Metadata restored from a copy may be of a time before the partition was moved here, and nobody else may hold it. */
+    /**
+     * Keeps a log with a newer epoch than the metadata's. Restored metadata may predate the partition's move here, and
+     * this may be the only copy.
+     */
     private static StrayFolders of(TopicImage topic, int partition, int lastEpoch, int nodeId) {
-        if (isReplica(topic, partition, nodeId)) return IS_NEEDED;
-        return lastEpoch > topic.partitions().get(partition).leaderEpoch() ? STAYS : GOES;
+        if (isReplica(topic, partition, nodeId)) return ASSIGNED;
+        return lastEpoch > topic.partitions().get(partition).leaderEpoch() ? KEEP : DELETE;
     }
 
     private static boolean isReplica(TopicImage topic, int partition, int nodeId) {

@@ -29,34 +29,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Brings the end of a transaction to the nodes that lead its partitions, one message for each, and to its groups. */
+/** Sends a transaction's markers to the leaders of its partitions, batched per node, and to its groups. */
 public final class MarkerSender implements MarkerRoute {
 
-    /** What fits one message among nodes. */
+    /** Keeps a message between nodes below the size limit. */
     private static final int PER_MESSAGE_MAX = 2_000;
 
     private final ActorSystem<?> system;
     private final int nodeId;
     private final MarkerWriter here;
-    private final Around around;
+    private final Dependencies dependencies;
     private final Duration answerWithin;
 
     /**
-     * @param addresses of the cluster's members, by node id
-     * @param controller knows which topics were deleted: this node may not know of the newest yet
+     * @param addresses the addresses of the cluster's members, by node id
+     * @param controller is asked which topics were deleted, because this node's metadata may lack the newest topics
      */
-    public record Around(
+    public record Dependencies(
             MetadataCache metadata,
             IntFunction<Optional<Address>> addresses,
             GroupAccess groups,
             ControllerAccess controller) {}
 
-    /** @param here for what this node leads itself */
-    public MarkerSender(ActorSystem<?> system, int nodeId, MarkerWriter here, Around around, Duration answerWithin) {
+    /** @param here writes the markers of the partitions that this node leads */
+    public MarkerSender(
+            ActorSystem<?> system, int nodeId, MarkerWriter here, Dependencies dependencies, Duration answerWithin) {
         this.system = system;
         this.nodeId = nodeId;
         this.here = here;
-        this.around = around;
+        this.dependencies = dependencies;
         this.answerWithin = answerWithin;
     }
 
@@ -66,7 +67,7 @@ public final class MarkerSender implements MarkerRoute {
             List<TopicIdPartition> partitions,
             List<String> groups,
             ActorRef<MarkersAnswered> replyTo) {
-        MetadataImage image = around.metadata().image();
+        MetadataImage image = dependencies.metadata().image();
         Map<Integer, List<TopicIdPartition>> byLeader = new HashMap<>();
         List<TopicIdPartition> unknown = new ArrayList<>();
         for (TopicIdPartition each : partitions) {
@@ -99,7 +100,7 @@ public final class MarkerSender implements MarkerRoute {
         }
         Optional<Address> there = leader == PartitionImage.NO_LEADER
                 ? Optional.empty()
-                : around.addresses().apply(leader);
+                : dependencies.addresses().apply(leader);
         if (there.isPresent()) WellKnown.tell(system, there.get(), MarkerWriter.NAME, message);
         else
             refuse(
@@ -114,12 +115,13 @@ public final class MarkerSender implements MarkerRoute {
         replyTo.tell(new MarkersAnswered(marker.transaction(), List.of(), List.of(), why));
     }
 
-    /** Where there is no partition any more nobody need know. */
+    /** Asks the controller about unknown topics. The partitions of a deleted topic need no marker. */
     private void askForDeleted(
             TransactionMarker marker, List<TopicIdPartition> unknown, ActorRef<MarkersAnswered> replyTo) {
         List<TopicId> topics =
                 unknown.stream().map(TopicIdPartition::topic).distinct().toList();
-        around.controller()
+        dependencies
+                .controller()
                 .<DeletedTopics>ask(to -> new FindDeletedTopics(topics, to))
                 .whenComplete((answer, failure) -> {
                     List<TopicIdPartition> deleted = failure != null
@@ -135,7 +137,8 @@ public final class MarkerSender implements MarkerRoute {
     }
 
     private void send(TransactionMarker marker, String group, ActorRef<MarkersAnswered> replyTo) {
-        around.groups()
+        dependencies
+                .groups()
                 .<GroupReply.TransactionEnded>ask(
                         group, answerWithin, to -> new GroupCommand.EndTransaction(marker, to))
                 .whenComplete((ended, failure) -> {
