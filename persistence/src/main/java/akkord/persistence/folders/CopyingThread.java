@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One thread for all logs of a node that move, there only while one does: what it is given is done in order. */
+/** The single thread that runs the tasks of a node's log moves, in order. It exits when idle. */
 final class CopyingThread implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyingThread.class);
     private static final int IDLE_SECONDS = 5;
 
-    /** The move that it is at may have a flush to wait for. */
+    /** Long enough for the running move to finish a flush. */
     private static final int END_SECONDS_MAX = 10;
 
     private final ExecutorService thread;
@@ -31,7 +31,7 @@ final class CopyingThread implements AutoCloseable {
         this.thread = single;
     }
 
-    /** What may fail, and is only told then. */
+    /** A task whose failure is only logged. */
     @FunctionalInterface
     interface Task {
         void run() throws IOException;

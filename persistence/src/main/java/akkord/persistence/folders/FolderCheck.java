@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a folder still does what folders do. */
+/** Checks whether a log folder is still writable. */
 public final class FolderCheck {
 
     private static final String PROBE = ".probe";
     private static final int PIECE_BYTES = 64 << 10;
 
-    /** The JDK has no exceptions of its own for these, only the system's words. */
+    /** The JDK has no exception type for a full disk, so the operating system's messages are matched. */
     private static final List<String> FULL = List.of("no space left", "quota exceeded");
 
     private FolderCheck() {}
 
-    /** Why nothing can be kept there; null: something can, or could if there were space. Blocks as long as the disk does. */
+    /** Returns why the folder is unusable, or null if it is writable or only full. Blocks if the disk hangs. */
     static @Nullable String trouble(Path folder) {
         if (!Files.isDirectory(folder)) return "it is not there any more";
         Path probe = folder.resolve(PROBE);
@@ -40,7 +40,7 @@ public final class FolderCheck {
         return null;
     }
 
-    /** Whether so many bytes can be written there: they are, and go again. */
+    /** Whether the folder has room for {@code bytes}. Writes a temporary file of that size and deletes it. */
     public static boolean hasSpaceFor(Path folder, long bytes) {
         Path probe = folder.resolve(PROBE + ".tmp");
         ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
@@ -60,7 +60,7 @@ public final class FolderCheck {
         }
     }
 
-    /** Whether there was no space for what was to be written. */
+    /** Whether the exception reports a full disk or an exceeded disk quota. */
     public static boolean isFull(IOException trouble) {
         String text = String.valueOf(trouble.getMessage()).toLowerCase(Locale.ROOT);
         return FULL.stream().anyMatch(text::contains);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** In which of a node's folders each log is, and where one is made that is in none. Any thread. */
+/** Finds the folder of each log, and chooses the folder for a new log. Thread-safe. */
 final class FolderIndex {
 
     private static final Logger LOG = LoggerFactory.getLogger(FolderIndex.class);
@@ -24,7 +24,7 @@ final class FolderIndex {
     private final Volume own;
     private final Places places;
 
-    /** Whose logs were asked for, whether they could be opened or not. */
+    /** The partitions whose logs were requested, whether or not they could be opened. */
     private final Map<TopicPartition, TopicId> asked = new ConcurrentHashMap<>();
 
     /** The folder of each log that was opened. An entry stays when the log is closed. */
@@ -68,10 +68,10 @@ final class FolderIndex {
     }
 
     /**
-     * Where the log is, or is to be made.
+     * Returns the folder that holds the log, or chooses one for a new log.
      *
-     * @param bytes that a new one is expected to take
-     * @throws DamagedLogException it was on a disk that is lost
+     * @param bytes the expected size of a new log
+     * @throws DamagedLogException the log was on a lost disk
      */
     Volume of(TopicPartition partition, TopicId topicId, long bytes) throws IOException {
         asked.put(partition, topicId);
@@ -91,16 +91,16 @@ final class FolderIndex {
                         + " file, and the log begins anew, without them");
     }
 
-    /** Gives up what was on a disk that is lost, so that the log can be made anew. False: it was on none. */
+    /** Forgets a log that was on a lost disk, so that it can be created again. False if it was not on a lost disk. */
     boolean forgetLost(TopicPartition partition, TopicId topicId) throws IOException {
         String noted = places.of(partition, topicId);
         if (noted == null || folders.stream().anyMatch(folder -> noted.equals(folder.id))) return false;
-        // should the note come back, the log that is made now would count as lost
+        // Delete the note durably: if it reappeared after a crash, the new log would count as lost.
         places.put(partition, topicId, null);
         return true;
     }
 
-    /** As when the node's own folder is a new one. */
+    /** Searches the other folders for a log that has no note, as after the node's own folder was replaced. */
     private @Nullable Volume amongFurther(TopicPartition partition, TopicId topicId) throws IOException {
         for (Volume folder : folders) {
             if (folder == own || folder.failure() != null || !folder.logs().holds(partition, topicId)) continue;
@@ -110,7 +110,7 @@ final class FolderIndex {
         return null;
     }
 
-    /** One after the other, so that each counts for the next. */
+    /** Synchronized, so that each choice sees the space reserved by the previous one. */
     private synchronized Volume choose(TopicPartition partition, TopicId topicId, long bytes) throws IOException {
         List<Volume> usable =
                 folders.stream().filter(folder -> folder.failure() == null).toList();
@@ -130,13 +130,13 @@ final class FolderIndex {
         preferred.put(partition, folder);
     }
 
-    /** From here on the log is there, whatever ends the node. After an exception that is known with the next start. */
+    /** Durably records the log's new folder. After an exception, the folder is unknown until the next start. */
     void moved(TopicPartition partition, TopicId topicId, Volume to) throws IOException {
         places.put(partition, topicId, to.id);
         opened.put(partition, to);
     }
 
-    /** A log was opened in {@code here}: what a move has left of it in others goes. */
+    /** Deletes the copies that a move left in folders other than {@code here}, where the log was opened. */
     void removeCopies(TopicPartition partition, TopicId topicId, Volume here) throws IOException {
         for (Volume folder : folders) {
             if (folder == here || folder.failure() != null) continue;
@@ -161,7 +161,7 @@ final class FolderIndex {
         if (topicId != null) deleted(partition, topicId);
     }
 
-    /** Its files are gone. */
+    /** Forgets a log whose files have been deleted. */
     void deleted(TopicPartition partition, TopicId topicId) throws IOException {
         opened.remove(partition);
         asked.remove(partition, topicId);
@@ -173,7 +173,10 @@ final class FolderIndex {
         places.remove(partition, topicId);
     }
 
-    /** Once all logs of this node were asked for: of others nothing need be known, unless they may come back with their folder. */
+    /**
+     * Drops the notes of logs that were not requested, except those in failed folders, which may come back. Call it
+     * after all logs of this node have been requested.
+     */
     void forgetAbsent() throws IOException {
         var wanted = asked.entrySet().stream()
                 .map(log -> Places.key(log.getKey(), log.getValue()))

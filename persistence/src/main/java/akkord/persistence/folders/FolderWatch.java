@@ -7,7 +7,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Looks after the node's folders, now and then and whenever one was in trouble, on a thread that may hang with a disk. */
+/** Checks the node's folders periodically and after a failed write. Has its own thread, since a disk may hang. */
 final class FolderWatch implements AutoCloseable {
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -24,7 +24,7 @@ final class FolderWatch implements AutoCloseable {
         thread.scheduleWithFixedDelay(check, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Any thread; however many ask, it looks once. */
+    /** Schedules a check; concurrent requests share one. Thread-safe. */
     void lookSoon() {
         if (!asked.compareAndSet(false, true)) return;
         try {
@@ -39,7 +39,7 @@ final class FolderWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        // not by interrupting, which a folder that is being looked at would be blamed for
+        // No interrupt: it would make the running check report its folder as failed.
         thread.shutdown();
     }
 }

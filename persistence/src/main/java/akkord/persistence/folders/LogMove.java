@@ -6,7 +6,7 @@ import akkord.protocol.partition.LogFolders.Move;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A log on its way to another folder: copied by one thread of the node, then brought to an end by the log's owner. */
+/** A move of a log to another folder. The copying thread copies the log, then the log's owner completes the move. */
 final class LogMove {
 
     private final TopicPartition partition;
@@ -45,7 +45,7 @@ final class LogMove {
         ownersTurn.run();
     }
 
-    /** The owner has found that there is more to copy. */
+    /** Called by the owner when there is more to copy. */
     void goesOn() {
         awaitsOwner = false;
     }
@@ -54,7 +54,7 @@ final class LogMove {
         return awaitsOwner;
     }
 
-    /** Why it cannot go on. */
+    /** Why copying failed, or null. */
     @Nullable
     IOException trouble() {
         return trouble;

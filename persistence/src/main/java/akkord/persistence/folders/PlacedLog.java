@@ -12,12 +12,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open log, in whichever folder. It moves to another one while it is used: a copy is made beside its owner, who then closes
- * it here, has the last bytes copied, and goes on there. All but {@link #failure} is for its owner.
+ * An open log that can move to another folder while in use. The log is copied in the background; then its owner closes
+ * it, copies the last bytes and reopens it in the new folder. Only {@link #failure} may be called by threads other than
+ * the owner's.
  */
 public final class PlacedLog {
 
-    /** The owner waits while so much is copied, at most. */
+    /** The most that the owner copies itself, blocking, to complete a move. */
     private static final long LAST_BYTES_MAX = 4 << 20;
 
     /** Called on any thread. */
@@ -40,10 +41,10 @@ public final class PlacedLog {
     private volatile @Nullable LogMove move;
     private TopicSettings settings;
 
-    /** What has become of a move. */
+    /** The outcome of a move. */
     public sealed interface Outcome {
 
-        /** Nothing yet: there is none, or more is to be copied first. */
+        /** There is no move, or it has more to copy. */
         enum Pending implements Outcome {
             PENDING
         }
@@ -51,7 +52,7 @@ public final class PlacedLog {
         /** The log is in {@code folder} now. */
         record Moved(Path folder) implements Outcome {}
 
-        /** It stays where it was. */
+        /** The move to {@code folder} failed; the log stays in its old folder. */
         record Failed(Path folder, IOException why) implements Outcome {}
     }
 
@@ -83,12 +84,12 @@ public final class PlacedLog {
         });
     }
 
-    /** It could not be written to: the whole folder may be in trouble. */
+    /** Reports a failed write, which triggers a check of the folders. */
     public void couldNotBeWritten() {
         listener.writeFailed();
     }
 
-    /** As it is now: another one after a move. */
+    /** The current log; a move replaces the instance. */
     public PartitionLog log() {
         return log;
     }
@@ -104,9 +105,9 @@ public final class PlacedLog {
     }
 
     /**
-     * Begins to move it to that folder of the node, in place of any other move; to the folder where it is: no move.
+     * Starts moving the log to the given folder and cancels any other move. If the log is already there, only cancels.
      *
-     * @param ownersTurn run by any thread when {@link #moveOn} is to be called
+     * @param ownersTurn called on any thread when the owner should call {@link #moveOn}
      * @throws IOException there is no such folder, or it cannot be used
      */
     public void moveTo(Path path, Runnable ownersTurn) throws IOException {
@@ -121,7 +122,11 @@ public final class PlacedLog {
         moves.catchUp(begun);
     }
 
-    /** Brings a move to its end, if little is left to copy. @throws IOException the log cannot be used any more */
+    /**
+     * Completes the move if little is left to copy.
+     *
+     * @throws IOException the log cannot be used any more
+     */
     public Outcome moveOn() throws IOException {
         LogMove now = move;
         if (now == null || !now.awaitsOwner()) return Outcome.Pending.PENDING;
@@ -140,7 +145,7 @@ public final class PlacedLog {
             open(folder);
             return failed(now, why);
         }
-        // an exception here leaves it open which copy counts: nothing more is written until the log is opened again
+        // After an exception here it is unknown which copy is valid, so nothing is written until the log is reopened.
         index.moved(partition, topicId, now.to());
         move = null;
         open(now.to());
@@ -169,7 +174,7 @@ public final class PlacedLog {
         moves.remove(now);
     }
 
-    /** Null: it stays where it is. */
+    /** The move in progress, or null. */
     @Nullable
     LogMove move() {
         return move;

@@ -3,20 +3,20 @@ package akkord.persistence.folders;
 import java.util.Comparator;
 import java.util.List;
 
-/** The rule by which a new log gets its folder. */
+/** Chooses the folder for a new log. */
 final class Placement {
 
-    /** Differences below a mebibyte come and go. */
+    /** Differences in free space below one MiB are noise. */
     private static final int UNIT_BITS = 20;
 
     private Placement() {}
 
     /**
-     * What speaks for a folder.
+     * The space and load of a folder.
      *
-     * @param usableBytes of its disk
-     * @param promisedBytes that logs made there lately are still to take
-     * @param logs that are there
+     * @param usableBytes the free space of its disk
+     * @param promisedBytes the space reserved for recently created logs
+     * @param logs the number of logs in the folder
      */
     record Room(long usableBytes, long promisedBytes, int logs) {
 
@@ -25,7 +25,9 @@ final class Placement {
         }
     }
 
-    /** The number of the folder that has most space left, of equals that with the fewest logs, of these the first. */
+    /**
+     * Returns the index of the folder with the most free space. Ties go to the fewest logs, then to the lowest index.
+     */
     static int choose(List<Room> rooms) {
         Comparator<Integer> bySpace =
                 Comparator.comparingLong(folder -> -rooms.get(folder).unitsLeft());

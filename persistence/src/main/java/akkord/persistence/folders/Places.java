@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which logs are not in the node's own folder, and where they are: each as the name of an empty file there,
- * {@code elsewhere/<topic id>-<partition>.<folder id>}. One step changes a name, so a log that is copied to another folder has
- * moved at one moment, whatever ends the node; and a name fits on a full disk. Any thread.
+ * Records the folder of each log that is not in the node's own folder. Each note is an empty file in the node's own
+ * folder, named {@code elsewhere/<topic id>-<partition>.<folder id>}. A rename is atomic, so a move is atomic even
+ * across a crash, and it works on a full disk. Thread-safe.
  */
 final class Places {
 
@@ -29,7 +29,7 @@ final class Places {
     private final Force force;
     private final Map<String, String> folders = new ConcurrentHashMap<>();
 
-    /** Changed, but nobody knows whether for good. */
+    /** The keys whose last change may not be durable. */
     private final Set<String> unsure = ConcurrentHashMap.newKeySet();
 
     private Places(Path logsFolder, Force force) {
@@ -50,7 +50,11 @@ final class Places {
         return places;
     }
 
-    /** The id of its folder; null: the node's own, or none yet. @throws IOException that is known with the next start */
+    /**
+     * Returns the id of the log's folder; null for the node's own folder or a new log.
+     *
+     * @throws IOException an earlier change failed, so the folder is unknown until the next start
+     */
     @Nullable
     String of(TopicPartition partition, TopicId topicId) throws IOException {
         String key = key(partition, topicId);
@@ -64,16 +68,16 @@ final class Places {
         return folders.containsValue(folder);
     }
 
-    /** The file that says so. */
+    /** The file that records the log's folder. */
     Path note(TopicPartition partition, TopicId topicId) {
         String key = key(partition, topicId);
         return path(key, folders.getOrDefault(key, ""));
     }
 
     /**
-     * Returns when that is written down for good.
+     * Durably records the log's folder.
      *
-     * @param folder null: the node's own
+     * @param folder null for the node's own folder
      */
     synchronized void put(TopicPartition partition, TopicId topicId, @Nullable String folder) throws IOException {
         String key = key(partition, topicId);
@@ -93,7 +97,7 @@ final class Places {
         else folders.put(key, folder);
     }
 
-    /** Of a log that is gone. Should the note come back it does no harm. */
+    /** Removes the note of a deleted log. Not forced: a note that reappears after a crash is harmless. */
     synchronized void remove(TopicPartition partition, TopicId topicId) throws IOException {
         String key = key(partition, topicId);
         String former = folders.get(key);
@@ -102,7 +106,11 @@ final class Places {
         folders.remove(key);
     }
 
-    /** Of logs that are gone. @param isGone by what {@link #key} gives, and the folder's id */
+    /**
+     * Removes the notes of deleted logs.
+     *
+     * @param isGone receives the log's {@link #key} and the folder's id
+     */
     synchronized void removeIf(BiPredicate<String, String> isGone) throws IOException {
         for (Map.Entry<String, String> place : Map.copyOf(folders).entrySet()) {
             if (!isGone.test(place.getKey(), place.getValue())) continue;
@@ -111,7 +119,7 @@ final class Places {
         }
     }
 
-    /** Without the topic's name, which may be too long. */
+    /** Uses the topic's id, since its name may be too long for a file name. */
     static String key(TopicPartition partition, TopicId topicId) {
         return topicId + "-" + partition.partition();
     }

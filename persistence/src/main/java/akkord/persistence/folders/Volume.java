@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One of a node's folders with logs, and whether it can be used. Once it has failed it stays so until the node starts anew. */
+/** One of a node's log folders. A folder that has failed stays failed until the node restarts. */
 final class Volume {
 
-    /** Null: the node's own. */
+    /** Null for the node's own folder. */
     final @Nullable String id;
 
     final Path path;
     private final @Nullable LogEnvironment logs;
     private volatile @Nullable String failure;
 
-    /** Bytes that logs made here lately are expected to take. */
+    /** The space reserved for recently created logs. */
     private final Map<TopicPartition, Long> promised = new ConcurrentHashMap<>();
 
     private final AtomicLong promisedBytes = new AtomicLong();
@@ -34,20 +34,20 @@ final class Volume {
         this.failure = logs == null && failure == null ? "it was not opened" : failure;
     }
 
-    /** Its logs. @throws FolderFailedException it cannot be used */
+    /** @throws FolderFailedException the folder cannot be used */
     LogEnvironment logs() throws FolderFailedException {
         String why = failure;
         if (why != null || logs == null) throw new FolderFailedException(path, String.valueOf(why));
         return logs;
     }
 
-    /** Also when it has failed meanwhile; null if it never worked. */
+    /** The folder's logs, even if it has failed; null if it was never opened. */
     @Nullable
     LogEnvironment logsLeft() {
         return logs;
     }
 
-    /** Null: it can be used. */
+    /** Why the folder failed, or null if it is usable. */
     @Nullable
     String failure() {
         return failure;
@@ -62,7 +62,7 @@ final class Volume {
         try {
             return new Placement.Room(Files.getFileStore(path).getUsableSpace(), promisedBytes.get(), there);
         } catch (IOException unreadable) {
-            // whoever looks after the folders will find out why
+            // The periodic folder check reports the cause.
             return new Placement.Room(0, promisedBytes.get(), there);
         }
     }
@@ -73,7 +73,7 @@ final class Volume {
         promisedBytes.addAndGet(bytes);
     }
 
-    /** What has grown that far needs no promise any more. */
+    /** Releases the reservations of logs that have reached their reserved size. */
     void forgetGrown(ToLongFunction<TopicPartition> size) {
         promised.forEach((partition, bytes) -> {
             if (size.applyAsLong(partition) >= bytes) forget(partition);

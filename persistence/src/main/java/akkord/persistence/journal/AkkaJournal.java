@@ -106,7 +106,8 @@ public final class AkkaJournal extends AsyncWriteJournal {
         while (left > 0) {
             List<History.StoredEvent> chunk =
                     state.events(persistenceId, next, to, (int) Math.min(left, replayEventsMax));
-            // after they were read: its former self may still write a snapshot, and delete what came before
+            // Checked after the read: the actor's previous incarnation may still save a snapshot and delete older
+            // events.
             if (state.lacks(persistenceId, next))
                 throw new IllegalStateException("Events of " + persistenceId + " from " + next
                         + " on were deleted while it started: it has to start again.");

@@ -83,7 +83,10 @@ public final class AkkaSnapshotStore extends SnapshotStore {
                 .thenCompose(bytes -> save(metadata, bytes)));
     }
 
-    /** The actor may go on at an older node, which knows nothing of parts: then they are for what could not be kept at all. */
+    /**
+     * The actor may move to an older node that cannot read parts. Until the newer formats are enabled, a snapshot is
+     * split only if it does not fit in one operation.
+     */
     private CompletableFuture<Void> save(SnapshotMetadata metadata, byte[] bytes) {
         Operation.SaveSnapshot whole = operation(metadata, metadata.persistenceId(), bytes);
         if (bytes.length <= partBytes) return submit(whole);
@@ -91,7 +94,7 @@ public final class AkkaSnapshotStore extends SnapshotStore {
         return inParts ? saveInParts(metadata, bytes) : submit(whole);
     }
 
-    /** The parts come first: what can be found is whole. */
+    /** Saves the parts before the head, so a snapshot that can be found is complete. */
     private CompletableFuture<Void> saveInParts(SnapshotMetadata metadata, byte[] bytes) {
         List<byte[]> parts = SnapshotParts.cut(bytes, partBytes);
         CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
@@ -122,7 +125,7 @@ public final class AkkaSnapshotStore extends SnapshotStore {
         return ScalaFutures.of(delete(persistenceId, rangeOf(criteria)));
     }
 
-    /** The parts go last. Those that were left behind, when the node ended meanwhile, go with the next. */
+    /** Deletes the head before the parts. Parts left over by a crash are removed by the next deletion. */
     private CompletableFuture<Void> delete(String persistenceId, SnapshotRange range) {
         return submit(new Operation.DeleteSnapshots(persistenceId, range))
                 .thenCompose(done -> deleteParts(persistenceId, range, 0));

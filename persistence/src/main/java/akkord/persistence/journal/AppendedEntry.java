@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Where an entry is in Raft's log, and what became of its operations. Bytes: index (8), outcomes. */
+/** An entry's index in the Raft log and the outcomes of its operations. Encoding: index (8 bytes), outcomes. */
 record AppendedEntry(long index, List<Outcome> outcomes) {
 
     static byte[] encode(long index, byte[] outcomes) {

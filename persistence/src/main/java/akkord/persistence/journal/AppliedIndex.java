@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** How far this node has applied Raft's log, and who waits for it to get further. */
+/** The index up to which this node has applied the Raft log, and the futures that wait for a higher one. */
 final class AppliedIndex {
 
     private final TreeMap<Long, List<CompletableFuture<Void>>> waiting = new TreeMap<>();
@@ -18,7 +18,7 @@ final class AppliedIndex {
     private long index = -1;
     private @Nullable String closed;
 
-    /** @param executor runs what follows for those who have waited */
+    /** @param executor completes the waiting futures */
     AppliedIndex(Executor executor) {
         this.executor = executor;
     }
@@ -42,7 +42,7 @@ final class AppliedIndex {
         });
     }
 
-    /** It gets no further: who waits is told so, now and later. */
+    /** Fails all current and future waits for an index that has not been reached. */
     void close(String why) {
         List<CompletableFuture<Void>> inVain = new ArrayList<>();
         synchronized (this) {
@@ -61,7 +61,7 @@ final class AppliedIndex {
             reached.values().forEach(ready::addAll);
             reached.clear();
         }
-        // not on the thread that applies: those who waited read and deserialize
+        // Not on the thread that applies entries: the callbacks read and deserialize.
         ready.forEach(one -> one.completeAsync(() -> null, executor));
     }
 }

@@ -14,22 +14,22 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Lets the journal forget ids of which everything was deleted, so that it does not grow with everything that ever was. On the
- * leader, which finds those that have been so since it looked last.
+ * Removes persistence ids whose events and snapshots have all been deleted, so that the journal does not grow without
+ * bound. Runs on the leader, and removes the ids that have stayed empty since the previous sweep.
  *
- * <p>An actor that goes on under such an id, or that had started under a new one and not written yet, may be refused once: it stops,
- * and the next one goes on from where the journal is.
+ * <p>An actor that continues under such an id, or that started under a new id and has not written yet, may have one
+ * write rejected. It then stops, and its next incarnation continues from the journal's sequence number.
  */
 final class EmptyIdSweep {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmptyIdSweep.class);
 
-    /** More wait for the next time: what others write is not to be held up. */
+    /** Limits a sweep so that it does not delay other writes. The remaining ids wait for the next sweep. */
     private static final int IDS_AT_A_TIME_MAX = 10_000;
 
     private Map<String, Long> before = Map.of();
 
-    /** @param leading null while another node leads, or nothing may be forgotten yet */
+    /** @param leading returns null while another node leads or ids may not be removed yet */
     void lookEvery(
             Duration interval,
             Supplier<@Nullable OpenJournal> leading,
@@ -38,7 +38,11 @@ final class EmptyIdSweep {
         scheduler.scheduleWithFixedDelay(interval, interval, () -> look(leading.get()), dispatcher);
     }
 
-    /** Does not wait. @param journal null: another node leads */
+    /**
+     * Runs one sweep without blocking.
+     *
+     * @param journal null if another node leads
+     */
     synchronized void look(@Nullable OpenJournal journal) {
         if (journal == null) {
             before = Map.of();

@@ -9,12 +9,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes entries of what many want written; one is on its way at a time, so everything keeps the order in which it came, and
- * one fsync serves all that came meanwhile. Those who were answered often want more written at once: after an entry that
- * served several, the next one waits a moment for as many. Any thread.
+ * Batches concurrent writes into entries (group commit). One entry is in flight at a time, so writes keep their order
+ * and one fsync covers all that arrived meanwhile. Writers often write again right after a response, so after an entry
+ * of several writes the next entry waits briefly for as many. Thread-safe.
  *
- * @param <T> what an entry is made of
- * @param <A> the answer to an entry
+ * @param <T> a part of an entry
+ * @param <A> the response to an entry
  */
 final class EntryQueue<T extends EntryQueue.Part, A> {
 
@@ -23,9 +23,9 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
     private final Executor gathered;
     private final ArrayDeque<T> waiting = new ArrayDeque<>();
     private State state = State.IDLE;
-    /** How many are waited for while gathering. */
+    /** The number of parts to wait for while gathering. */
     private int wanted;
-    /** Ends with each entry; a timer of an earlier one does nothing. */
+    /** Counts the gathering rounds, so that the timer of an earlier round is ignored. */
     private long round;
 
     private boolean closed;
@@ -36,27 +36,27 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
         ON_ITS_WAY
     }
 
-    /** What shares entries with others. */
+    /** A write that can share an entry with others. */
     interface Part {
         int sizeBytes();
     }
 
-    /** How an entry is brought where it belongs. */
+    /** Sends entries and handles their responses. */
     interface Journey<T, A> {
         CompletableFuture<A> send(List<T> parts, int sizeBytes);
 
-        /** Called when the next entry is on its way; one of {@code answer} and {@code failure} is null. */
+        /** Called after the next entry has been started. One of {@code answer} and {@code failure} is null. */
         void arrived(List<T> parts, @Nullable A answer, @Nullable Throwable failure);
     }
 
-    /** @param gathered runs what it is given when {@code gather-max} is over */
+    /** @param gathered runs a task after the delay {@code gather-max} */
     EntryQueue(Journey<T, A> journey, JournalSettings.Tuning tuning, Executor gathered) {
         this.journey = journey;
         this.tuning = tuning;
         this.gathered = gathered;
     }
 
-    /** False when it is not taken: after {@link #close}, or when {@code queue-operations-max} wait. */
+    /** Returns false if the queue is closed or already holds {@code queue-operations-max} parts. */
     boolean add(T part) {
         synchronized (this) {
             if (closed || waiting.size() >= tuning.queueOperationsMax()) return false;
@@ -78,7 +78,7 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
         });
     }
 
-    /** Nothing that goes wrong with one entry may keep the next ones from their way. */
+    /** Turns an exception into a failed future, so that one entry cannot stall the queue. */
     private CompletableFuture<A> start(List<T> parts, int size) {
         try {
             return journey.send(parts, size);
@@ -87,7 +87,7 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
         }
     }
 
-    /** Whether the next entry waits for more, after one that served so many. */
+    /** Whether the next entry waits for more parts, after an entry that had {@code served} parts. */
     private synchronized boolean gatherMore(int served) {
         if (served <= 1 || waiting.size() >= served || closed) return false;
         state = State.GATHERING;
@@ -117,7 +117,7 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
         return size;
     }
 
-    /** Takes nothing more; returns what was not sent. */
+    /** Rejects further parts and returns those that were not sent. */
     synchronized List<T> close() {
         closed = true;
         List<T> left = List.copyOf(waiting);

@@ -2,7 +2,7 @@ package akkord.persistence.journal;
 
 import java.util.concurrent.TimeoutException;
 
-/** The sentence of the deepest cause, which is the one that a person can act on. */
+/** Describes a failure by its root cause, which is the one that an operator can act on. */
 final class Failures {
 
     private Failures() {}
@@ -16,7 +16,7 @@ final class Failures {
         return message.endsWith(".") ? message : message + ".";
     }
 
-    /** What failed, and why in the end. */
+    /** The failure's message, followed by its root cause. */
     static String reason(Throwable failure) {
         Throwable deepest = failure;
         while (deepest.getCause() != null) deepest = deepest.getCause();

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
-/** What a journal's folder tells while the journal does not run. */
+/** Inspects and repairs the folder of a journal that is not running. */
 public final class JournalFolder {
 
     /** Ratis writes it when a change of voters has been applied. */
@@ -24,9 +24,9 @@ public final class JournalFolder {
     private JournalFolder() {}
 
     /**
-     * Cuts off what a crash left unfinished, as starting the journal would.
+     * Truncates writes that a crash left incomplete, as starting the journal would.
      *
-     * @throws IOException naming the file, when something in it was confirmed and cannot be read
+     * @throws IOException confirmed data cannot be read; the message names the file
      */
     public static void heal(Path folder) throws IOException {
         Path current = RaftNode.currentFolder(folder);
@@ -34,7 +34,7 @@ public final class JournalFolder {
         refuseWithoutVote(current.resolve(VOTE));
     }
 
-    /** Ratis would do so as well, but only when the node has joined the others. */
+    /** Rejects a damaged vote file. Ratis would too, but only after the node has joined the cluster. */
     private static void refuseWithoutVote(Path file) throws IOException {
         if (!Files.exists(file)) return;
         Properties vote = new Properties();
@@ -47,8 +47,8 @@ public final class JournalFolder {
     }
 
     /**
-     * Node ids of the voters as this node last knew them, those of a change on its way included; none when the
-     * folder holds no journal, or one that has not come to know any. After {@link #heal}.
+     * The node ids of the voters as this node last knew them, including those of a pending change. Empty if the folder
+     * holds no journal, or one that knows no voters yet. Call it after {@link #heal}.
      */
     public static Set<Integer> voters(Path folder) throws IOException {
         Path current = RaftNode.currentFolder(folder);
@@ -70,15 +70,15 @@ public final class JournalFolder {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** For one more file of the log, and the other things that a start writes. */
+    /** Whether there is space for one more log segment and the other files that a start writes. */
     static boolean hasSpace(JournalSettings settings) throws IOException {
         return Files.getFileStore(settings.folder()).getUsableSpace()
                 > settings.tuning().segmentBytes();
     }
 
     /**
-     * Whether no journal has been begun there: a first start that was killed leaves files behind, but neither voters nor
-     * entries, and a vote that decided nothing. A folder with any part of a log or snapshot is not empty.
+     * Whether the folder holds no journal. A first start that was killed leaves files behind, but no voters, no entries
+     * and no vote that matters. A folder with any part of a log or snapshot is not empty.
      */
     public static boolean isEmpty(Path folder) throws IOException {
         return RaftNode.isEmpty(folder);

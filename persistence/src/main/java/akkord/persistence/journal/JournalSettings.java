@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Where the journal is, who votes, and its bounds.
+ * The journal's folder, voters and limits.
  *
- * @param folder of the journal alone, below the node's data folder
- * @param voters node ids with which a new journal begins, this one among them; none when this node waits to be
- *     added to a journal that runs. Ignored when the folder holds a journal: it knows its voters
- * @param peers where the other voters are
+ * @param folder the journal's own folder, below the node's data folder
+ * @param voters the initial voters of a new journal, including this node; empty if this node waits to be added to a
+ *     running journal. Ignored if the folder already holds a journal
+ * @param peers the addresses of the other voters
  */
 public record JournalSettings(
         Path folder, int nodeId, Set<Integer> voters, PeerAddresses peers, Tuning tuning, PeerTuning peerTuning) {
@@ -25,12 +25,12 @@ public record JournalSettings(
                     + ": it must be one of them, or none be given when it is to be added to a running journal.");
     }
 
-    /** Of one voter. Bounds from the block {@code akkord.journal} of {@code config}. */
+    /** Settings without peers. The limits come from the block {@code akkord.journal} of {@code config}. */
     public static JournalSettings of(Path folder, int nodeId, Set<Integer> voters, Config config) {
         return of(folder, nodeId, voters, PeerAddresses.none(), config);
     }
 
-    /** Bounds from the block {@code akkord.journal} of {@code config}. */
+    /** The limits come from the block {@code akkord.journal} of {@code config}. */
     public static JournalSettings of(Path folder, int nodeId, Set<Integer> voters, PeerAddresses peers, Config config) {
         return new JournalSettings(
                 folder,

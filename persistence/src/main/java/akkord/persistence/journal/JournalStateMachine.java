@@ -36,7 +36,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/** Binds {@link JournalState} to Ratis: applies entries in order, keeps snapshots in files, tells who leads. */
+/** Binds {@link JournalState} to Ratis: applies entries in order, stores snapshots and reports leader changes. */
 final class JournalStateMachine extends BaseStateMachine {
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
@@ -45,7 +45,7 @@ final class JournalStateMachine extends BaseStateMachine {
     private final AppliedIndex applied;
     private final JournalSettings.Tuning tuning;
     private volatile @Nullable Runnable snapshotRequest;
-    /** Where Ratis puts what a leader sends. */
+    /** The folder in which Ratis stores a snapshot received from the leader. */
     private volatile @Nullable Path received;
 
     private int entriesSinceSnapshot;
@@ -75,10 +75,10 @@ final class JournalStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    /** Ratis has made them, at the first start: a file is there only if the folders above it are. */
+    /** Forces the folders that Ratis creates at the first start: a file is durable only if its parent folders are. */
     private static void forceFolders(Path root) throws IOException {
         Path folder = root.toAbsolutePath();
-        // the group's, the journal's and the one that the journal's is in
+        // The group's folder, the journal's folder and its parent.
         for (int up = 0; up < 3 && folder != null; up++) {
             Force.DISK.folder(folder);
             folder = folder.getParent();
@@ -86,8 +86,8 @@ final class JournalStateMachine extends BaseStateMachine {
     }
 
     /**
-     * A snapshot from the leader has come and is given its name next. Ratis 3.3.0 forces nothing of it, and counts on it at once;
-     * its name is forced in {@code AkkaServerRpc}.
+     * Called after a snapshot has arrived from the leader and before it is renamed. Ratis 3.3.0 relies on the snapshot
+     * at once without forcing it, so it is forced here. {@code AkkaServerRpc} forces the rename.
      */
     @Override
     public void pause() {
@@ -116,7 +116,7 @@ final class JournalStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The newest whole snapshot; before Ratis looks for one itself. */
+    /** Loads the newest intact snapshot, before Ratis looks for one itself. */
     private void loadAtStart(Path root) throws IOException {
         Path folder = Files.createDirectories(root.resolve("sm"));
         SnapshotFiles.Loaded loaded = SnapshotFiles.load(folder, root.resolve("current"));
@@ -126,7 +126,7 @@ final class JournalStateMachine extends BaseStateMachine {
         applied.advanced(loaded.at().getIndex());
     }
 
-    /** What a leader has sent. */
+    /** Loads the snapshot received from the leader. */
     private void loadNewest() throws IOException {
         SingleFileSnapshotInfo newest = storage.loadLatestSnapshot();
         if (newest == null) return;
@@ -180,10 +180,10 @@ final class JournalStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Runs on the thread that applies, so the state stands still meanwhile.
+     * Runs on the thread that applies entries, so the state does not change meanwhile.
      *
-     * @return the index up to which Ratis may drop the log: that of the snapshot before this one, as this one might
-     *     be damaged when it is needed; -1 when there is none
+     * @return the index up to which Ratis may purge the log, or -1. This is the index of the previous snapshot, in case
+     *     the new one turns out to be damaged
      */
     @Override
     public long takeSnapshot() throws IOException {
@@ -222,7 +222,7 @@ final class JournalStateMachine extends BaseStateMachine {
         listeners.logFailed().accept(cause);
     }
 
-    /** Called when this node ceases to lead, though nobody else may lead yet. */
+    /** Called when this node loses leadership, possibly before there is a new leader. */
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
         listeners.leadership().lost();

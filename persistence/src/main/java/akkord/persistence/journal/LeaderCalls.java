@@ -11,8 +11,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Brings a request to whoever leads, here or on another node, and again when the leader is lost, until a deadline.
- * A request may so be served twice: an {@code Entry} may, as {@code History} recognises a repeat.
+ * Sends a request to the leader, local or remote, and retries until a deadline if the leader is lost. A request may
+ * therefore be executed twice. That is safe for an {@code Entry}, since {@code History} detects duplicates.
  */
 final class LeaderCalls {
 
@@ -30,8 +30,8 @@ final class LeaderCalls {
     }
 
     /**
-     * @param queue of this node, for when it leads
-     * @param state what this node has applied
+     * @param queue this node's queue, used while it leads
+     * @param state the state that this node has applied
      */
     LeaderCalls(RaftNode raft, LeaderQueue queue, PeerCalls peers, JournalState state, JournalSettings.Tuning tuning) {
         this.raft = raft;
@@ -63,8 +63,8 @@ final class LeaderCalls {
     }
 
     /**
-     * On the leader. A node that cannot read what is in the log would copy it, vote, and end at the first such entry: one of two
-     * voters would then keep the other from a majority.
+     * Runs on the leader. Refuses to add a node that cannot read the log's entries: it would copy the log, vote, and
+     * stop at the first such entry, which leaves a journal of two voters without a majority.
      */
     private CompletableFuture<byte[]> changeHere(VoterChange change) {
         boolean isNew = change.added() && !raft.voters().contains(change.nodeId());
@@ -99,14 +99,14 @@ final class LeaderCalls {
             return CompletableFuture.failedFuture(new JournalUnavailableException("No leader is known.", null));
         if (leader.getAsInt() != raft.nodeId())
             return peers.call(leader.getAsInt(), request.kind(), request.bytes(), callTimeout(request));
-        // a local entry is waited for, not sent again: Ratis fails it when this node ceases to lead
+        // A local request has no call timeout: Ratis fails it when this node loses leadership.
         CompletableFuture<byte[]> here = request.kind() == CallKind.APPEND
                 ? queue.append(request.bytes())
                 : changeHere(VoterChange.decode(request.bytes()));
         return here.orTimeout(Math.max(1, request.leftMillis()), TimeUnit.MILLISECONDS);
     }
 
-    /** A change of voters takes as long as the new one needs to catch up; it is not asked for twice meanwhile. */
+    /** A voter change lasts until the new voter has caught up, so its call may use all the remaining time. */
     private Duration callTimeout(Request request) {
         long left = Math.max(1, request.leftMillis());
         long most = request.kind() == CallKind.APPEND ? tuning.callTimeout().toMillis() : left;

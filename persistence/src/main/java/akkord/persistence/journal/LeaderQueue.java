@@ -7,15 +7,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On the leader: what several nodes want appended at the same time becomes one entry of Raft's log, which is sent to the
- * other voters and forced to the disks once for all of them.
+ * On the leader, joins concurrent appends from several nodes into one Raft entry, so that they are replicated and
+ * forced to disk together.
  */
 final class LeaderQueue {
 
     private final JournalSettings.Tuning tuning;
     private final EntryQueue<Waiting, RaftNode.Applied> queue;
 
-    /** @param entry with its operations; see {@link Entry} */
+    /** @param entry the encoded {@link Entry} */
     private record Waiting(byte[] entry, CompletableFuture<byte[]> done) implements EntryQueue.Part {
         @Override
         public int sizeBytes() {
@@ -52,7 +52,7 @@ final class LeaderQueue {
         }
     }
 
-    /** @param gathered runs what it is given when {@code gather-max} is over */
+    /** @param gathered runs a task after the delay {@code gather-max} */
     LeaderQueue(Log log, JournalSettings.Tuning tuning, Executor gathered) {
         this.tuning = tuning;
         this.queue = new EntryQueue<>(new ToLog(log), tuning, gathered);

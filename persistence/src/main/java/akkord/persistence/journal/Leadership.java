@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Whether this node leads the journal, and who wants to know. Tells changes only, in their order. */
+/** Tracks whether this node leads the journal, and notifies listeners of each change, in order. */
 final class Leadership {
 
     private final List<Consumer<Boolean>> listeners = new ArrayList<>();
@@ -20,7 +20,7 @@ final class Leadership {
         if (leads) listener.accept(true);
     }
 
-    /** Of the latest leadership of this node. */
+    /** The term of this node's latest leadership. */
     synchronized long term() {
         return term;
     }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A journal that is open, from its files to the queue of what is to be written; and what this node has applied of it. */
+/** The parts of an open journal, from the Raft server to the write queue, and the state that this node has applied. */
 record OpenJournal(
         PeerCalls peers, JournalState state, RaftNode raft, LeaderCalls leader, WriteQueue queue, ReadBarrier barrier)
         implements JournalAccess {
@@ -21,17 +21,17 @@ record OpenJournal(
     private static final Logger LOG = LoggerFactory.getLogger(OpenJournal.class);
 
     /**
-     * Who is told what.
+     * The journal's callbacks.
      *
-     * @param leaderKnown once there is one, here or on another node
-     * @param logFailed the log could not be written, and will not be any more; may be told again
+     * @param leaderKnown called when a leader is known, local or remote
+     * @param logFailed called, possibly more than once, when writing the log has failed for good
      */
     record Listeners(Leadership leadership, Runnable leaderKnown, Consumer<Throwable> logFailed) {}
 
     /**
-     * @param gathered runs what is to wait until a few writes have come together
-     * @param readers runs what follows for those who have waited for the state
-     * @throws IOException naming the file, when something in the folder cannot be read
+     * @param gathered runs a task after the delay in which writes are batched
+     * @param readers completes the reads that waited for the state
+     * @throws IOException a file in the folder cannot be read; the message names it
      */
     static OpenJournal open(
             JournalSettings settings, PeerCalls peers, Listeners listeners, Executor gathered, Executor readers)
@@ -59,9 +59,9 @@ record OpenJournal(
         return barrier.pass().thenApply(nothing -> state);
     }
 
-    /** Waits until the files are closed. What waits to be written fails with that sentence. */
+    /** Blocks until the files are closed. Queued writes fail with the message {@code why}. */
     void close(String why) {
-        // first: calls of the others are refused in a sentence, not by a server that closes
+        // First, so that calls from peers get a clear error instead of reaching a closing server.
         peers.serveNothing();
         leader.close(why);
         queue.close(why);

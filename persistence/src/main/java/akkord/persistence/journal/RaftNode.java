@@ -38,7 +38,7 @@ import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's Raft server: opened on its folder, given entries, closed. */
+/** This node's Raft server. */
 final class RaftNode implements AutoCloseable {
 
     /** The same for every node of every cluster: a folder holds one group only. */
@@ -85,7 +85,7 @@ final class RaftNode implements AutoCloseable {
         RatisReplacement.checkLoadedBy(RaftServer.class.getClassLoader());
         Files.createDirectories(settings.folder());
         RaftLogFiles.heal(currentFolder(settings.folder()));
-        // what a first start has left that was killed: Ratis formats no folder that is there
+        // Remove the leftovers of a killed first start: Ratis does not format an existing folder.
         if (isEmpty(settings.folder())) FileUtils.deleteFully(groupFolder(settings.folder()));
         RaftNode node = new RaftNode(settings, machine, peers);
         try {
@@ -134,7 +134,7 @@ final class RaftNode implements AutoCloseable {
         return nodeId;
     }
 
-    /** Whom this node takes for the leader. */
+    /** The leader, as far as this node knows. */
     OptionalInt leader() {
         try {
             RaftPeerId leader = server.getDivision(group).getInfo().getLeaderId();
@@ -161,7 +161,7 @@ final class RaftNode implements AutoCloseable {
         return voters().stream().filter(voter -> voter != nodeId).toList();
     }
 
-    /** Whether this is the voter with the least number, that one aside. */
+    /** Whether this node has the lowest id among the voters other than {@code gone}. */
     boolean isFirstBut(int gone) {
         return voters().stream()
                 .mapToInt(Integer::intValue)
@@ -170,10 +170,7 @@ final class RaftNode implements AutoCloseable {
                 .equals(OptionalInt.of(nodeId));
     }
 
-    /**
-     * Where the logs of the voters end, by node id, as far as this node knows: its own, and those of the others while it
-     * leads.
-     */
+    /** The log end of each voter, by node id: this node's own and, while it leads, those of the followers. */
     Map<Integer, Long> logEnds() {
         Map<Integer, Long> ends = new HashMap<>();
         try {
@@ -182,7 +179,7 @@ final class RaftNode implements AutoCloseable {
             List<ServerRpcProto> followers =
                     division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
             long[] matched = division.getInfo().getFollowerMatchIndices();
-            // both are taken from the same appenders, one after the other
+            // Both come from the same appenders, but are not read atomically.
             if (matched == null || matched.length != followers.size()) return ends;
             for (int i = 0; i < matched.length; i++)
                 ends.put(Integer.parseInt(followers.get(i).getId().getId().toStringUtf8()), matched[i] + 1);
@@ -192,7 +189,7 @@ final class RaftNode implements AutoCloseable {
         return ends;
     }
 
-    /** Everything below is committed, as far as this node knows; -1 when it does not run. */
+    /** The index below which all entries are committed, as far as this node knows; -1 if the server is closed. */
     long committedBelow() {
         try {
             return server.getDivision(group).getRaftLog().getLastCommittedIndex() + 1;
@@ -201,7 +198,9 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Whether this node ought to ask for votes and has not since the last look, or does not take part at all any more. */
+    /**
+     * Whether this node is a candidate that has requested no votes since the last call, or its Raft server has stopped.
+     */
     boolean isIdleCandidate() {
         long before = votesAsked;
         votesAsked = peers.made(CallKind.REQUEST_VOTE);
@@ -213,7 +212,7 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Whether there is nobody who could lead instead. */
+    /** Whether this node leads and is the only voter. */
     boolean leadsAlone() {
         try {
             RaftServer.Division division = server.getDivision(group);
@@ -225,7 +224,7 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Where an entry is in the log, and its outcomes as {@code Entry} writes them. */
+    /** An entry's index in the log, and its outcomes as encoded by {@code Entry}. */
     record Applied(long index, byte[] outcomes) {}
 
     /** Completes once the entry is committed and applied here. Leader only. */
@@ -285,8 +284,9 @@ final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Ratis 3.3.0 takes a new voter for caught up by its answer to an entry, and to the first time that it is sent. When
-     * that answer is lost or late, the voter would wait for the next entry as long as nobody writes.
+     * Appends empty entries until the change completes. Ratis 3.3.0 considers a new voter caught up only by its
+     * response to the first transmission of an entry. If that response is lost or late, the change waits for the next
+     * entry, which an idle journal never writes.
      */
     private void writeUntil(CompletableFuture<?> changed) {
         CompletableFuture.delayedExecutor(catchUpEntryMillis, TimeUnit.MILLISECONDS)
@@ -298,7 +298,7 @@ final class RaftNode implements AutoCloseable {
                 });
     }
 
-    /** Lets another voter, which is caught up first, lead instead; only if this node leads. */
+    /** Transfers leadership to another voter once that voter has caught up. Leader only. */
     CompletableFuture<Void> handOver(int successor) {
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 client, self, group, callIds.incrementAndGet(), idOf(successor), handOverTimeoutMillis);
@@ -309,7 +309,10 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Starts an election at once, if this node still takes {@code leader} for the leader. Blocks; see {@link Succession}. */
+    /**
+     * Starts an election at once if this node still considers {@code leader} the leader. Blocks; see {@link
+     * Succession}.
+     */
     void succeed(int leader) {
         try {
             if (leader().equals(OptionalInt.of(leader)))
@@ -319,7 +322,7 @@ final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Writes the state to a file, so that the log before it can go. */
+    /** Takes a snapshot, so that the log before it can be purged. */
     private void snapshot() {
         server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                         client, self, group, callIds.incrementAndGet(), writeTimeoutMillis))

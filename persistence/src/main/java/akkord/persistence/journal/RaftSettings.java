@@ -10,7 +10,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis' own properties, from ours. */
+/** Translates the journal's settings into Ratis properties. */
 final class RaftSettings {
 
     /** Ratis wants its write buffer to be larger than the largest entry by its framing. */
@@ -38,7 +38,7 @@ final class RaftSettings {
         return raft;
     }
 
-    /** A single voter need not wait for anybody. */
+    /** A single voter uses a short timeout for its first election. */
     private static void firstElection(RaftProperties raft, JournalSettings settings) {
         JournalSettings.Tuning tuning = settings.tuning();
         boolean alone = settings.voters().size() == 1;
@@ -55,7 +55,7 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(raft, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(raft, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.setSegmentSizeMax(raft, SizeInBytes.valueOf(tuning.segmentBytes()));
-        // the state machine holds all that matters; who is further behind than this is read to from the files
+        // The state machine holds the data. Followers that lag beyond the cached segment are served from the files.
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(raft, 1);
         RaftServerConfigKeys.Log.setPreallocatedSize(raft, SizeInBytes.valueOf(tuning.preallocatedBytes()));
         RaftServerConfigKeys.Log.setWriteBufferSize(raft, SizeInBytes.valueOf(largest + FRAMING_BYTES));
@@ -66,7 +66,7 @@ final class RaftSettings {
     }
 
     private static void snapshots(RaftProperties raft) {
-        // the state machine asks for one, by entries and bytes, and says how far the log may go
+        // The state machine triggers snapshots, by entry count and bytes, and decides how far the log is purged.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(raft, false);
         RaftServerConfigKeys.Snapshot.setCreationGap(raft, 1);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(raft, 2);

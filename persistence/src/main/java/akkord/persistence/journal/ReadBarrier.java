@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a read linearizable: an empty entry is committed, and the read waits until this node has applied it, so
- * it sees every write confirmed before it began, and a deposed leader, which can commit nothing, serves no read.
+ * Makes a read linearizable: commits an empty entry and waits until this node has applied it. The read then sees every
+ * write confirmed before it began, and a deposed leader, which cannot commit, serves no read.
  *
- * <p>Not Ratis' read index: once an index was acknowledged, Ratis 3.3.0 answers for it again without asking a
- * majority, which a deposed leader would do as well. Reads are actors that start, so an entry is affordable;
- * reads that come while one is on its way share the next.
+ * <p>Ratis' read index is not used: once an index has been acknowledged, Ratis 3.3.0 returns it again without asking a
+ * majority, even on a deposed leader. Only starting actors read, so an entry is affordable. Reads that arrive while an
+ * entry is in flight share the next one.
  */
 final class ReadBarrier {
 
@@ -46,7 +46,7 @@ final class ReadBarrier {
         return mine.copy();
     }
 
-    /** Nothing is applied here any more. */
+    /** Fails the reads that wait for an entry to be applied. */
     void close(String why) {
         applied.close(why);
     }

@@ -15,9 +15,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The journal as the other voters serve it, for as long as this node's own files cannot be written: a full disk here does not stop
- * what runs here. Whom to ask is found by asking; who does not lead refuses at once. As with {@link LeaderCalls}, an entry may be
- * served twice.
+ * Accesses the journal through the other voters while this node's own files cannot be written, so that a full disk does
+ * not stop this node's actors. Finds the leader by trying each voter; followers refuse at once. As with {@link
+ * LeaderCalls}, an entry may be applied twice.
  */
 final class RemoteJournal implements JournalAccess {
 
@@ -25,7 +25,7 @@ final class RemoteJournal implements JournalAccess {
     private final List<Integer> others;
     private final JournalSettings.Tuning tuning;
     private final WriteQueue queue;
-    /** In the list of the others: who has served last. */
+    /** The index in {@code others} of the voter that served the last request. */
     private volatile int first;
 
     private volatile boolean closed;
@@ -38,7 +38,7 @@ final class RemoteJournal implements JournalAccess {
 
     /**
      * @param others node ids; not empty
-     * @param gathered runs what is to wait until a few writes have come together
+     * @param gathered runs a task after the delay in which writes are batched
      */
     RemoteJournal(PeerCalls peers, List<Integer> others, JournalSettings.Tuning tuning, Executor gathered) {
         this.peers = peers;
@@ -52,7 +52,7 @@ final class RemoteJournal implements JournalAccess {
         return queue.submit(operation);
     }
 
-    /** All that there is of the id, and of no other. */
+    /** The returned state holds only that id. */
     @Override
     public CompletableFuture<JournalState> read(String persistenceId) {
         long deadline = System.nanoTime() + tuning.writeTimeout().toNanos();
@@ -74,7 +74,7 @@ final class RemoteJournal implements JournalAccess {
         return ask(new Request(CallKind.APPEND, entry, deadlineNanos), first, 0).thenApply(AppendedEntry::decode);
     }
 
-    /** @param asked so many have refused or not answered, one after the other */
+    /** @param asked the number of consecutive attempts that were refused or timed out */
     private CompletableFuture<byte[]> ask(Request request, int whom, int asked) {
         Duration timeout = Duration.ofMillis(
                 Math.max(1, Math.min(request.leftMillis(), tuning.callTimeout().toMillis())));
@@ -100,7 +100,10 @@ final class RemoteJournal implements JournalAccess {
                 .thenCompose(answer -> answer);
     }
 
-    /** This node's own journal is open again, and may lead: each of the others is asked once more at most. */
+    /**
+     * Called when this node's own journal is open again and may lead. Pending requests try each voter at most once
+     * more.
+     */
     void retire() {
         closed = true;
     }

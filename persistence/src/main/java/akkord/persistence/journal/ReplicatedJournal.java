@@ -49,7 +49,7 @@ public final class ReplicatedJournal implements Extension {
     private boolean stopped;
     private @Nullable PeerCalls peers;
     private @Nullable OpenJournal serving;
-    /** While this node's own files cannot be written, and there are others. */
+    /** Set while this node's own files cannot be written, if there are other voters. */
     private @Nullable RemoteJournal remote;
 
     /** Finds the journal of an actor system. */
@@ -71,15 +71,15 @@ public final class ReplicatedJournal implements Extension {
         this.system = system;
     }
 
-    /** Of a classic or typed system. */
+    /** Returns the journal of a classic or typed actor system. */
     public static ReplicatedJournal get(ClassicActorSystemProvider system) {
         return ID.get(system.classicSystem());
     }
 
     /**
-     * Opens the journal; a second call changes nothing. Completes when a leader is known, this node or another;
-     * fails with a sentence that names the folder when it cannot be opened, or found no leader within
-     * {@code start-timeout}. A node without voters waits so to be added by {@link #addVoter}.
+     * Opens the journal; a second call has no effect. Completes when a leader is known. Fails, naming the folder, if
+     * the journal cannot be opened or finds no leader within {@code start-timeout}. A node without voters waits that
+     * long to be added by {@link #addVoter}.
      */
     public static CompletionStage<ReplicatedJournal> start(
             ClassicActorSystemProvider system, JournalSettings settings) {
@@ -94,8 +94,8 @@ public final class ReplicatedJournal implements Extension {
     }
 
     /**
-     * Calls {@code leads} with true when this node leads the journal and has applied all of it, with false when it
-     * ceases to; now, if it leads already. On the journal's own threads: it must not block.
+     * Calls {@code leads} with true when this node becomes leader and has applied the whole log (at once if it already
+     * has), and with false when it loses leadership. The listener runs on the journal's threads and must not block.
      */
     public void onLeadership(Consumer<Boolean> leads) {
         leadership.subscribe(leads);
@@ -106,18 +106,18 @@ public final class ReplicatedJournal implements Extension {
         return leadership.leads();
     }
 
-    /** Raft's term of this node's latest leadership: each leader's is higher than those of all before. */
+    /** The Raft term of this node's latest leadership. Each leader's term is higher than all earlier ones. */
     public long term() {
         return leadership.term();
     }
 
-    /** The node id of whom this node takes for the leader; empty before an election and when it is lost. */
+    /** The leader's node id, as far as this node knows; empty while no leader is known. */
     public OptionalInt currentLeader() {
         OpenJournal now = serving();
         return now == null ? OptionalInt.empty() : now.raft().leader();
     }
 
-    /** Node ids, as far as this node knows; none while it does not run. */
+    /** The voters' node ids, as far as this node knows; empty while the journal is not running. */
     public Set<Integer> voters() {
         OpenJournal now = serving();
         return now == null ? Set.of() : Set.copyOf(now.raft().voters());
@@ -129,16 +129,18 @@ public final class ReplicatedJournal implements Extension {
         return now == null ? Map.of() : now.raft().logEnds();
     }
 
-    /** Everything below is committed, as far as this node knows; -1 while it does not run. */
+    /**
+     * The index below which all entries are committed, as far as this node knows; -1 while the journal is not running.
+     */
     public long committedBelow() {
         OpenJournal now = serving();
         return now == null ? -1 : now.raft().committedBelow();
     }
 
     /**
-     * Makes a node, whose journal was started without voters, a voter; on any node. Completes when it has caught up
-     * and the change is committed, at once when it is a voter; fails after {@code voter-change-timeout}. One change
-     * at a time.
+     * Adds a node whose journal was started without voters. May be called on any node, one change at a time. Completes
+     * when the node has caught up and the change is committed, or at once if it is already a voter. Fails after {@code
+     * voter-change-timeout}.
      */
     public CompletionStage<Void> addVoter(int nodeId) {
         return change(new VoterChange(true, nodeId));
@@ -150,8 +152,8 @@ public final class ReplicatedJournal implements Extension {
     }
 
     /**
-     * Lets another voter lead, so that nobody has to wait for an election when this node stops. Completes at once
-     * when this node does not lead; fails within {@code hand-over-timeout}, and then this node leads on.
+     * Transfers leadership, so that stopping this node needs no election. Completes at once if this node does not lead.
+     * Otherwise completes or fails within {@code hand-over-timeout}; after a failure this node remains leader.
      */
     public CompletionStage<Void> handOver(int successor) {
         OpenJournal now = serving();
@@ -225,12 +227,12 @@ public final class ReplicatedJournal implements Extension {
         }
     }
 
-    /** False, as {@link #keep}, when the journal was stopped while it opened. */
+    /** Returns false if the journal was stopped while it was opening. */
     private boolean open(JournalSettings settings, PeerCalls calls) throws IOException {
         CompletableFuture<OpenJournal> kept = new CompletableFuture<>();
         AtomicBoolean failed = new AtomicBoolean();
         Consumer<Throwable> logFailed = cause -> {
-            // on a thread of its own: closing waits for the one that tells this
+            // Reopen on a new thread: closing waits for the thread that reports the failure.
             if (failed.compareAndSet(false, true))
                 kept.thenAccept(broken -> begin(() -> openAgain(settings, calls, broken, cause)));
         };
@@ -246,7 +248,7 @@ public final class ReplicatedJournal implements Extension {
         return true;
     }
 
-    /** Runs what waits until a few writes have come together. */
+    /** Runs a task after the delay in which writes are batched. */
     private Executor gathered(JournalSettings settings) {
         return CompletableFuture.delayedExecutor(
                 settings.tuning().gatherMax().toNanos(),
@@ -261,9 +263,9 @@ public final class ReplicatedJournal implements Extension {
     }
 
     /**
-     * The log could not be written, because the disk is full for one: Ratis writes it no more. As soon as there is space, the
-     * files are opened again, as a new start of the node would. Meanwhile this node neither leads the journal nor votes, and what
-     * runs on it writes and reads through the others.
+     * Reopens the journal after a write to the log has failed, for example on a full disk, since Ratis never writes
+     * that log again. Waits for free space and opens the files as a restart would. Meanwhile this node neither leads
+     * nor votes, and its actors read and write through the other voters.
      */
     private void openAgain(JournalSettings settings, PeerCalls calls, OpenJournal broken, Throwable cause) {
         LOG.error(
@@ -321,7 +323,7 @@ public final class ReplicatedJournal implements Extension {
         return false;
     }
 
-    /** Ends it, waiting until the files are closed. What waits to be written fails. Idempotent. */
+    /** Stops the journal and blocks until its files are closed. Queued writes fail. Idempotent. */
     public void stop() {
         OpenJournal now;
         RemoteJournal others;
@@ -341,13 +343,13 @@ public final class ReplicatedJournal implements Extension {
     }
 
     CompletableFuture<Outcome> submit(Operation operation) {
-        // who writes events waits for them before it writes more, and a repeat is recognised
+        // Event writes are safe to retry: a writer has one in flight at a time, and duplicates are detected.
         if (operation instanceof Operation.Write) return whicheverServes(access -> access.submit(operation));
         JournalAccess now = access();
         return now == null ? notRunning() : now.submit(operation);
     }
 
-    /** What was under way when this node's own files failed goes on through the others, and by its own files when they are open again. */
+    /** Retries a failed request if the access changed meanwhile, from the local files to the other voters or back. */
     private <T> CompletableFuture<T> whicheverServes(Function<JournalAccess, CompletableFuture<T>> asked) {
         JournalAccess now = access();
         if (now == null) return notRunning();
@@ -358,8 +360,8 @@ public final class ReplicatedJournal implements Extension {
     }
 
     /**
-     * Says from when on the journal may store what 0.1.0 cannot read: {@link Operation.Forget}, and snapshots in parts. Unless this is
-     * called it may at once.
+     * Sets the condition for storing formats that 0.1.0 cannot read: {@link Operation.Forget} and snapshots in parts.
+     * By default they are allowed.
      */
     public void useNewerFormsWhen(BooleanSupplier allowed) {
         newerForms = allowed;
@@ -374,22 +376,28 @@ public final class ReplicatedJournal implements Extension {
         return whicheverServes(access -> access.read(persistenceId));
     }
 
-    /** Whether an actor's events take more than so many bytes, and more than its snapshot, as far as is known here: it is time for one. */
+    /**
+     * Whether a snapshot is due: the actor's events are larger than {@code bytesMin} and than its snapshot, as far as
+     * this node knows.
+     */
     public boolean eventsOutweighSnapshot(String persistenceId, long bytesMin) {
         return state().eventsOutweighSnapshot(persistenceId, bytesMin);
     }
 
-    /** See {@link JournalState#hasNoHistory}; false while nothing runs here. */
+    /** See {@link JournalState#hasNoHistory}; false while the local journal is not running. */
     public boolean hasNoHistory(String persistenceId, long highestSequenceNr) {
         return state().hasNoHistory(persistenceId, highestSequenceNr);
     }
 
-    /** The persistence ids of which there is something, as far as this node knows; none while nothing runs here. */
+    /**
+     * The persistence ids with events or snapshots, as far as this node knows; empty while the local journal is not
+     * running.
+     */
     public Set<String> keptIds() {
         return state().kept();
     }
 
-    /** What this node has applied, be it old; empty while nothing runs here. */
+    /** The state that this node has applied, possibly stale; empty while the local journal is not running. */
     JournalState state() {
         OpenJournal now = serving();
         return now == null ? new JournalState() : now.state();

@@ -11,7 +11,7 @@ final class ScalaFutures {
 
     private ScalaFutures() {}
 
-    /** Fails with the cause itself, so that an actor sees {@link StaleWriterException} and not what wraps it. */
+    /** Unwraps a failure, so that an actor sees {@link StaleWriterException} itself. */
     static <T> Future<T> of(CompletionStage<T> stage) {
         CompletableFuture<T> bare = new CompletableFuture<>();
         stage.whenComplete((value, failure) -> {

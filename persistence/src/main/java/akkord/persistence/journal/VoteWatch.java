@@ -7,16 +7,16 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Looks now and then whether a voter can write how it votes. Ratis 3.3.0 tells when its log cannot be written, but not when a vote
- * cannot: then it stays a candidate that asks nobody, and for good, whatever space there is later.
+ * Periodically checks that a voter can write its vote. Ratis 3.3.0 reports a failed write of its log but not of a vote:
+ * the node then stays a candidate that never requests votes, even after space is freed.
  *
- * @param isOpen false: it is watched no more
- * @param failed told once when a vote could not be written
+ * @param isOpen the watch ends when this returns false
+ * @param failed called once if a vote could not be written
  */
 record VoteWatch(
         ActorSystem system, JournalSettings settings, Predicate<OpenJournal> isOpen, Consumer<Throwable> failed) {
 
-    /** A candidate asks for votes at least once between two looks, unless the machine is very slow. */
+    /** A candidate requests votes at least once between two checks, unless the machine is very slow. */
     private static final int IDLE_LOOKS_MAX = 5;
 
     void begin(OpenJournal watched) {
@@ -33,7 +33,7 @@ record VoteWatch(
     private void look(OpenJournal watched, int idleLooks) {
         if (!isOpen.test(watched)) return;
         int idle = watched.raft().isIdleCandidate() ? idleLooks + 1 : 0;
-        // one that is only slow has space
+        // With a full disk one idle check is enough; otherwise the candidate may only be slow.
         if (idle >= IDLE_LOOKS_MAX || (idle > 0 && isFull()))
             failed.accept(new IOException("a vote could not be written"));
         else lookLater(watched, idle);

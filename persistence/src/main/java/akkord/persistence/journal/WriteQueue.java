@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what many persistence ids of this node want written into entries for the leader. */
+/** Batches the operations of this node's persistence ids into entries for the leader. */
 final class WriteQueue {
 
     private final JournalSettings.Tuning tuning;
@@ -18,7 +18,7 @@ final class WriteQueue {
     private record Waiting(Operation operation, int sizeBytes, long deadlineNanos, CompletableFuture<Outcome> done)
             implements EntryQueue.Part {}
 
-    /** Brings an entry into the log; see {@link LeaderCalls#append}. */
+    /** Appends an entry to the Raft log; see {@link LeaderCalls#append}. */
     @FunctionalInterface
     interface Leader {
         CompletableFuture<AppendedEntry> append(byte[] entry, long deadlineNanos);
@@ -28,7 +28,7 @@ final class WriteQueue {
         @Override
         public CompletableFuture<AppendedEntry> send(List<Waiting> parts, int sizeBytes) {
             List<Operation> operations = parts.stream().map(Waiting::operation).toList();
-            // the first has waited longest: what waited behind a lost majority fails soon after it
+            // Use the oldest deadline, so that operations queued while there was no majority fail soon.
             return leader.append(
                     Entry.encode(operations, sizeBytes), parts.get(0).deadlineNanos());
         }
@@ -43,7 +43,7 @@ final class WriteQueue {
         }
     }
 
-    /** @param gathered runs what it is given when {@code gather-max} is over */
+    /** @param gathered runs a task after the delay {@code gather-max} */
     WriteQueue(Leader leader, JournalSettings.Tuning tuning, Executor gathered) {
         this.tuning = tuning;
         this.queue = new EntryQueue<>(new ToLeader(leader), tuning, gathered);

@@ -21,10 +21,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The aborted transactions whose markers stand in one segment, by these, in a file beside it that is there only if there are
- * any. The log's owner adds to it before the log shows a marker; any thread reads. All that it says of offsets below the
- * recovery point is forced to the disk before that moves there; the rest is made anew by the next start. So is all of it
- * where it turns out to be damaged.
+ * The index of the aborted transactions whose markers are in one segment, ordered by marker offset. Its file exists
+ * only if there are any. The log's owner adds an entry before the marker becomes visible; any thread reads. Entries
+ * below the recovery point are forced to disk before the point advances, and recovery rebuilds the rest. A damaged
+ * index is rebuilt completely.
  */
 final class AbortedIndex {
 
@@ -35,13 +35,13 @@ final class AbortedIndex {
     private final Force force;
     private volatile int entries;
 
-    /** Some could not be written, or read. */
+    /** Set when an entry could not be written or read, so that the index must be rebuilt. */
     private volatile boolean incomplete;
 
     private volatile boolean forced = true;
     private boolean deleted;
 
-    /** One without a file. */
+    /** Creates an index that has no file yet. */
     AbortedIndex(SegmentFile segment, FileCache files, Force force) {
         this.segment = segment;
         this.files = files;
@@ -52,13 +52,13 @@ final class AbortedIndex {
         return LogFiles.beside(segment.path(), LogFiles.ABORTED_SUFFIX);
     }
 
-    /** Takes over the file that is there. An empty one has lost what was in it. */
+    /** Opens the existing file. An empty file has lost its entries. */
     void open() throws IOException {
         entries = (int) Math.min(Files.size(path()) / AbortedEntry.BYTES, Integer.MAX_VALUE);
         incomplete = entries == 0;
     }
 
-    /** Owner only. An append does not fail for it: whoever needs what could not be written makes all of it anew. */
+    /** Owner only. A failed write does not fail the append: the index is rebuilt when it is next needed. */
     void add(@Nullable AbortedEntry entry) {
         if (entry == null || incomplete) return;
         Path path = path();
@@ -87,8 +87,8 @@ final class AbortedIndex {
     }
 
     /**
-     * Adds to {@code found} those that have records or their marker in {@code from} up to, without, {@code below}. Returns
-     * whether later markers may be of others.
+     * Adds to {@code found} the aborted transactions that overlap the offsets {@code [from, below)}. Returns whether
+     * later segments may hold more.
      */
     boolean find(long from, long below, List<AbortedTransaction> found) throws IOException {
         boolean isAnew = false;
@@ -105,7 +105,7 @@ final class AbortedIndex {
                 found.addAll(here);
                 return more;
             } catch (DamagedIndexException | NoSuchFileException damaged) {
-                // or it was cut meanwhile
+                // If the count has changed, the index was truncated meanwhile and is not damaged.
                 if (count == entries) incomplete = true;
             }
         }
@@ -129,7 +129,7 @@ final class AbortedIndex {
         return true;
     }
 
-    /** The number of the first entry whose marker does not stand before {@code offset}. */
+    /** The index of the first entry whose marker is at or after {@code offset}. */
     private int firstAtOrBehind(FileChannel file, long offset, int count) throws IOException {
         int low = 0;
         int high = count;
@@ -155,7 +155,7 @@ final class AbortedIndex {
         return bytes.flip();
     }
 
-    /** Holds off the log's owner meanwhile. */
+    /** Rebuilds the index from the segment. Blocks the log's owner meanwhile. */
     private void makeAnew() throws IOException {
         synchronized (segment) {
             if (!incomplete) return;
@@ -200,7 +200,7 @@ final class AbortedIndex {
         return count + some.size();
     }
 
-    /** Forgets the markers at and behind {@code offset}: they are cut, or will be read again. Owner only. */
+    /** Removes the entries with markers at or after {@code offset}, for a truncation or recovery. Owner only. */
     void cutTo(long offset) throws IOException {
         boolean all = offset <= segment.baseOffset();
         synchronized (segment) {
@@ -225,7 +225,7 @@ final class AbortedIndex {
         try (FileCache.Handle file = files.acquire(path())) {
             int kept = firstAtOrBehind(file.channel(), offset, entries);
             if (kept == entries) return;
-            // or what is cut might come back with a loss of power
+            // Must be forced again, or the truncated entries could reappear after a power loss.
             forced = false;
             entries = kept;
             file.channel().truncate((long) kept * AbortedEntry.BYTES);
@@ -239,7 +239,10 @@ final class AbortedIndex {
         Files.deleteIfExists(path);
     }
 
-    /** Of all these segments; returns whether names of files may be new, or gone, and that not on the disk yet. */
+    /**
+     * Forces the indexes of these segments. Returns whether files may have been created or deleted, so that the folder
+     * must be forced too.
+     */
     static boolean force(Segment[] segments) throws IOException {
         boolean names = false;
         for (Segment segment : segments) names |= segment.aborted().force();
@@ -249,7 +252,7 @@ final class AbortedIndex {
     private boolean force() throws IOException {
         if (incomplete) makeAnew();
         if (forced) return false;
-        // before, not behind: what is added meanwhile must be forced again
+        // Set before forcing, so that an entry added meanwhile is forced next time.
         forced = true;
         if (entries == 0) return true;
         Path path = path();

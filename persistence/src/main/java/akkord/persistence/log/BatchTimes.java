@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Looks inside one batch for a timestamp, decompressing it if need be: a codec's work, plugged in by the node. */
+/** Searches one batch for a timestamp, decompressing it if necessary. The node supplies the implementation. */
 @FunctionalInterface
 public interface BatchTimes {
 

@@ -9,10 +9,10 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A segment that is not written to any more, as compaction looks at it. */
+/** A segment that is no longer written to, as compaction sees it. */
 record ClosedSegment(Segment segment, long endOffset, int bytes) implements Cleanable.Closed {
 
-    /** Those of a log that end at or below {@code offset}. */
+    /** The closed segments that end at or below {@code offset}. */
     static List<ClosedSegment> upTo(LogState log, long offset) {
         List<ClosedSegment> closed = new ArrayList<>();
         for (int i = 0; i < log.segments().length - 1 && log.endOffset(i) <= offset; i++)
@@ -38,7 +38,7 @@ record ClosedSegment(Segment segment, long endOffset, int bytes) implements Clea
             HeaderWalk walk = new HeaderWalk(file.channel(), 0, bytes);
             return walk.read() ? walk.maxTimestamp() : -1;
         } catch (BadHeaderException damaged) {
-            // whoever reads all of it will tell
+            // The full read of the segment reports the damage.
             return -1;
         }
     }

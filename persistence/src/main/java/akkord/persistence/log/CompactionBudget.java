@@ -3,13 +3,13 @@ package akkord.persistence.log;
 import akkord.persistence.log.file.DiskRate;
 
 /**
- * What one pass of compaction may use.
+ * The resources of one compaction pass.
  *
- * @param keyBytesMax of memory for the keys it has seen
- * @param keyLoad how full that may become, 0 to 1
- * @param bufferBytes of memory to read into and write from; more, where a batch is larger
- * @param decompressedBytesMax of one batch; one that holds more is left as it is
- * @param rate of all that is read and written
+ * @param keyBytesMax the memory for the key map
+ * @param keyLoad the key map's maximum load factor, 0 to 1
+ * @param bufferBytes the memory for the read and write buffers; they grow for a larger batch
+ * @param decompressedBytesMax a batch that decompresses to more is kept unchanged
+ * @param rate limits reads and writes together
  */
 public record CompactionBudget(
         long keyBytesMax, double keyLoad, int bufferBytes, int decompressedBytesMax, DiskRate rate) {
@@ -17,7 +17,7 @@ public record CompactionBudget(
     private static final int BUFFER_BYTES_MIN = 4096;
     private static final int BUFFER_BYTES_MAX = 4 << 20;
 
-    /** One buffer is read into, another one written from. */
+    /** The size of the read buffer, and of the write buffer. */
     int halfBuffer() {
         return Math.min(Math.max(bufferBytes / 2, BUFFER_BYTES_MIN), BUFFER_BYTES_MAX);
     }

@@ -1,10 +1,10 @@
 package akkord.persistence.log;
 
 /**
- * What a pass has done.
+ * The result of a compaction pass.
  *
- * @param below up to where the log is compacted now
- * @param bytesBefore of the segments that it went through
- * @param bytesAfter of these
+ * @param below the offset up to which the log is now compacted
+ * @param bytesBefore the size of the processed segments before the pass
+ * @param bytesAfter their size after the pass
  */
 public record CompactionResult(long below, long bytesBefore, long bytesAfter) {}

@@ -3,10 +3,10 @@ package akkord.persistence.log;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.DamagedLogException;
 
-/** Hears what is found by looking through the logs. Must be brief; any thread calls it. */
+/** Receives the damage that the scrubber finds. Called on any thread; must return quickly. */
 @FunctionalInterface
 public interface DamageListener {
 
-    /** @param offset of the first batch there that is not what was written, or one before it */
+    /** @param offset the offset of the first damaged batch, or an earlier one */
     void damaged(TopicPartition partition, long offset, DamagedLogException what);
 }

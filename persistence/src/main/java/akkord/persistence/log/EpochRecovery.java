@@ -10,7 +10,9 @@ import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Makes the epoch checkpoint fit the log: behind the recovery point only the batches say where an epoch begins. */
+/**
+ * Reconciles the epoch checkpoint with the log. Above the recovery point, only the batches say where an epoch begins.
+ */
 final class EpochRecovery {
 
     private EpochRecovery() {}

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * How far a log is on the disk. A flush that has failed once is never tried again: the kernel may have dropped
- * the pages, and a second one would say that all is well. Read by any thread, moved under the log's lock.
+ * Tracks how far a log is durable. A failed flush is never retried: the kernel may have dropped the pages, and a second
+ * flush would report success. Read by any thread, advanced under the log's lock.
  */
 final class FlushProgress {
 
@@ -17,7 +17,10 @@ final class FlushProgress {
     private final CompletableFuture<IOException> failure = new CompletableFuture<>();
     private volatile long offset;
 
-    /** Also true of a log just opened: who made its files may have died before their names were durable. */
+    /**
+     * Whether the folder must be forced. Initially true: the previous process may have died before its new files were
+     * durable.
+     */
     private volatile boolean namesAreNew = true;
 
     FlushProgress(Force force, Path folder, long offset) {
@@ -26,12 +29,12 @@ final class FlushProgress {
         this.offset = offset;
     }
 
-    /** Everything below is on the disk, and so is every name that leads there. */
+    /** All records below this offset are durable, and so are the directory entries of their files. */
     long offset() {
         return offset;
     }
 
-    /** Completes when a flush has failed, with why; the log takes no more writes then. */
+    /** Completes with the cause when a flush fails. The log then accepts no more writes. */
     CompletionStage<IOException> failure() {
         return failure.minimalCompletionStage();
     }
@@ -41,12 +44,14 @@ final class FlushProgress {
             throw new IOException("an earlier flush of " + folder + " failed: restart the node", failure.join());
     }
 
-    /** A segment was made. To be told before the log shows it, so that no flush can count it without its name. */
+    /**
+     * Call after creating a segment and before publishing it, so that a flush that covers it also forces the folder.
+     */
     void named() {
         namesAreNew = true;
     }
 
-    /** Returns when nothing that was removed from the folder can come back. */
+    /** Forces the folder, which makes deletions durable. */
     void forceNames() throws IOException {
         try {
             force.folder(folder);
@@ -56,19 +61,19 @@ final class FlushProgress {
         }
     }
 
-    /** The log was cut. */
+    /** Call after the log was truncated. */
     void lowerTo(long logEndOffset) {
         offset = Math.min(offset, logEndOffset);
     }
 
-    /** Forces what {@code now} has more. Returns the new {@link #offset()}. */
+    /** Forces the part of {@code now} that is not durable yet. Returns the new {@link #offset()}. */
     long force(LogState now) throws IOException {
         if (offset >= now.logEndOffset() && !namesAreNew) return offset;
         check();
         try {
             for (int i = now.indexOf(offset); i < now.segments().length; i++) now.segments()[i].force(force);
             if (namesAreNew) {
-                // Before the force, not behind: what is made meanwhile must be news again.
+                // Cleared before forcing, so that a file created meanwhile sets it again.
                 namesAreNew = false;
                 force.folder(folder);
             }

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Forces logs to the disk for all who wait: one thread a node takes every log that somebody waits for, forces
- * each once, and answers. While it forces, the next to come gather: all who wait for the same log share one
- * entry, so that there are never more of them than open logs, and nobody need be refused.
+ * Forces logs to disk on one thread (group commit). Each round takes all logs with a pending flush and forces each
+ * once; new requests gather meanwhile. Requests for the same log share one entry, so the queue is bounded by the number
+ * of open logs and never rejects a request.
  */
 final class Flusher implements AutoCloseable {
 
@@ -36,14 +36,14 @@ final class Flusher implements AutoCloseable {
         }
     }
 
-    /** A closed segment goes to the disk while nobody waits for it, so that the next checkpoint has less to do. */
+    /** Flushes a rolled segment in the background, so that the next checkpoint has less to do. */
     void forceSoon(OpenLog log) {
         flush(log, log.state().logEndOffset()).whenComplete((flushed, failed) -> {
             if (failed != null) LogFiles.LOG.warn("{} could not be flushed", log.folder, failed);
         });
     }
 
-    /** Logs that wait for their turn. */
+    /** The number of logs that wait for a flush. */
     synchronized int queued() {
         return waiting.size();
     }
@@ -53,12 +53,14 @@ final class Flusher implements AutoCloseable {
             round.forEach(Flusher::force);
     }
 
-    /** Everything that waits; nothing only when the flusher is closed. Who comes from here on waits for another force. */
+    /**
+     * Blocks for the next round of requests; empty only after {@link #close}. Later requests wait for the next round.
+     */
     private synchronized Map<OpenLog, CompletableFuture<Long>> take() {
         try {
             while (waiting.isEmpty() && !closed) wait();
         } catch (InterruptedException interrupted) {
-            // Nobody does; what waits is still forced.
+            // Not expected. The pending flushes still run.
             closed = true;
         }
         Map<OpenLog, CompletableFuture<Long>> round = new LinkedHashMap<>(waiting);
@@ -74,7 +76,7 @@ final class Flusher implements AutoCloseable {
         }
     }
 
-    /** What waits already is still forced. Not by interrupting: that would close a file under its other users. */
+    /** Runs the pending flushes and stops. Does not interrupt the thread, which would close a shared file channel. */
     @Override
     public void close() {
         synchronized (this) {

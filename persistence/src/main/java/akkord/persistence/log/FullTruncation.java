@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Throws all of a log away. That takes many steps, so it is noted first: wherever a crash comes, the next start finds
- * either the log as it was, or the note, and then an empty log, in whatever order the disk did the rest.
+ * Deletes all records of a log. That takes many steps, so the intent is first stored in the recovery point. After a
+ * crash, the next start finds either the unchanged log, or the intent, and then empties the log.
  */
 final class FullTruncation {
 
-    /** In place of a position in a recovery point: whatever is in the folder is to go. */
+    /** The position of a recovery point that marks a full truncation in progress. */
     static final int BEGUN = -1;
 
     private static final List<String> SUFFIXES = List.of(
@@ -51,7 +51,7 @@ final class FullTruncation {
         return new LogState(new Segment[] {fresh}, 0, offset, offset);
     }
 
-    /** Does what a crash has left undone, before anything of the log is read. */
+    /** Completes a full truncation that a crash interrupted. Call it before reading the log. */
     static void finish(LogResources resources, Path folder, String noteName) throws IOException {
         RecoveryPoint point = resources.recoveryPoints().of(noteName);
         if (point == null || point.position() != BEGUN) return;
@@ -70,7 +70,7 @@ final class FullTruncation {
         return SUFFIXES.stream().anyMatch(suffix -> LogFiles.offset(file, suffix) >= 0);
     }
 
-    /** What is gone must not be back after a loss of power that leaves the second note. */
+    /** Forces the deletions before it clears the mark, so that no file reappears after a power loss. */
     private static void done(LogResources resources, Path folder, String noteName, long offset) throws IOException {
         resources.force().folder(folder);
         note(resources, noteName, offset, 0);

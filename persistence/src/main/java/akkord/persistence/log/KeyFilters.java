@@ -15,19 +15,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Makes the filters of segments, one after the other, on a thread that takes what others leave of the processors and no more than its
- * share of the disk. So old logs get theirs, too, and those that were lost or do not fit get new ones. One that is still written to
- * has its filter continued now and then.
+ * Builds the key filters of segments, one at a time, on a thread that uses only spare CPU time and a limited disk rate.
+ * Covers old logs too, and replaces filters that are lost or stale. The filter of an active segment is extended
+ * periodically.
  */
 public final class KeyFilters implements AutoCloseable {
 
-    /** A filter that was there is looked for again after so many looks: it may have been lost. */
+    /** Existing filters are checked again after this many rounds, in case one was lost. */
     private static final int LOOKS_TRUSTED = 100;
 
-    /** Some milliseconds to read, and little enough to tell of in a filter. */
+    /** The segment bytes in one filter section: a few milliseconds to read. */
     private static final int SECTION_BYTES = 4 << 20;
 
-    /** What may be missing in the filter of a segment that is written to. */
+    /** How far the filter of an active segment may lag behind it. */
     private static final int MISSING_BYTES_MAX = 64 << 20;
 
     private static final Duration END_WITHIN = Duration.ofSeconds(5);
@@ -38,7 +38,7 @@ public final class KeyFilters implements AutoCloseable {
     private final SpareTime spareTime = new SpareTime();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "akkord-key-filters");
-    /** Up to where segments need not be looked at, though they may be cut and grow again. */
+    /** The position up to which each segment has been processed. A segment may be truncated and grow again. */
     private final Map<Segment, Integer> done = new WeakHashMap<>();
 
     private long workSinceNanos;
@@ -50,7 +50,7 @@ public final class KeyFilters implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Begins, unless the block {@code akkord.log.key-filters} says that there are to be none. */
+    /** Starts the thread, unless {@code akkord.log.key-filters} disables it. */
     public static KeyFilters start(Supplier<? extends Collection<PartitionLog>> logs, Config config) {
         Config settings = config.getConfig("akkord.log.key-filters");
         long bytesPerSecond = settings.getBytes("read-rate");
@@ -71,12 +71,12 @@ public final class KeyFilters implements AutoCloseable {
         }
     }
 
-    /** Whatever is due now. */
+    /** Builds all filters that are due. */
     void makeAll() throws InterruptedIOException {
         for (PartitionLog log : logs.get()) {
             LogState state = log.state();
             int last = state.segments().length - 1;
-            // the newest are asked for most
+            // Newest first: they are searched most often.
             for (int i = last; i >= 0; i--) {
                 int end = state.readableBytes(i);
                 int missing = end - done.getOrDefault(state.segments()[i], 0);
@@ -94,7 +94,7 @@ public final class KeyFilters implements AutoCloseable {
         } catch (InterruptedIOException ending) {
             throw ending;
         } catch (IOException failed) {
-            // a search reads the segment instead; what is wrong with it, its readers are told
+            // A search reads the segment instead, and reports any damage.
             LogFiles.LOG.debug("{} has no filter of its keys", segment.path(), failed);
         }
     }
@@ -109,7 +109,7 @@ public final class KeyFilters implements AutoCloseable {
         }
     }
 
-    /** Gives up what is half done. */
+    /** Abandons the filter that is being built. */
     @Override
     public void close() {
         closing.countDown();

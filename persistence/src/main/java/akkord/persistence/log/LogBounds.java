@@ -3,10 +3,10 @@ package akkord.persistence.log;
 import com.typesafe.config.Config;
 
 /**
- * The bounds of a node's logs: the block {@code akkord.log}, explained in {@code reference.conf}.
+ * The limits of a node's logs: the block {@code akkord.log}, explained in {@code reference.conf}.
  *
- * @param openFilesMax files kept open while nobody uses them
- * @param producersMax idempotent producers that one log remembers
+ * @param openFilesMax the most idle files that stay open
+ * @param producersMax the most idempotent producers that one log remembers
  */
 public record LogBounds(int openFilesMax, int producersMax) {
 

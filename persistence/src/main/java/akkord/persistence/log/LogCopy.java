@@ -27,35 +27,35 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log that is copied to another folder of its node while it is written, cut and cleaned. First {@link #catchUp}, beside the
- * log's owner and as often as it is worth it; then the owner closes the log and calls {@link #complete}.
+ * Copies a log to another folder of its node while the log is appended to, truncated and cleaned. {@link #catchUp} runs
+ * in the background, repeatedly if necessary; then the owner closes the log and calls {@link #complete}.
  *
- * <p>A copy in the making has a name that no log has, and the next start removes it. When it is complete there are two equal
- * ones, both marked: which of them counts is noted elsewhere, and the other one may go.
+ * <p>An unfinished copy has a folder name that no log has, and the next start deletes it. After completion there are
+ * two identical logs, both marked. The caller records which one is valid, and the other may be deleted.
  */
 public final class LogCopy {
 
     private static final String SUFFIX = ".moving";
 
-    /** No partition's folder ends so. */
+    /** No partition's folder has this suffix. */
     private static final Pattern FOLDER = Pattern.compile(".+\\.moving");
 
-    /** What is made again where it is missing. */
+    /** The files that are rebuilt if they are missing. */
     private static final List<String> INDEXES =
             List.of(LogFiles.INDEX_SUFFIX, LogFiles.TIME_INDEX_SUFFIX, LogFiles.FILTER_SUFFIX);
 
-    /** With an offset in their names, but of no segment. */
+    /** The files that have an offset in their name but belong to no segment. */
     private static final List<String> OF_THE_LOG =
             List.of(LogFiles.SNAPSHOT_SUFFIX, LogStart.SUFFIX, CleanPoint.SUFFIX);
 
     private static final Pattern OF_A_SEGMENT = Pattern.compile("\\d{20}\\..+");
 
-    /** An empty file in both. */
+    /** An empty marker file in both the source and the copy. */
     private static final String MARK = "being-moved";
 
     private static final int PIECE_BYTES = 256 << 10;
 
-    /** One that was given up may still be written to. */
+    /** Gives each copy its own folder, since a cancelled copy may still be written to. */
     private static final AtomicInteger NUMBERS = new AtomicInteger();
 
     private final PartitionLog source;
@@ -65,17 +65,17 @@ public final class LogCopy {
     private final String noteName;
     private final Path folder;
     private final @Nullable DiskRate rate;
-    /** By the names of their files. */
+    /** By the segment's file name. */
     private final Map<String, Copied> copied = new ConcurrentHashMap<>();
 
     private volatile long endOffset;
     private volatile boolean givenUp;
 
     /**
-     * The first bytes of a segment.
+     * The copied prefix of a segment.
      *
-     * @param cuts of the segment, before they were read
-     * @param closed whether it was when they were read, and its indexes are there too
+     * @param cuts the segment's truncation count before the prefix was read
+     * @param closed whether the segment was closed then; if so, its indexes were copied too
      */
     private record Copied(Segment segment, int cuts, int bytes, boolean closed) {
 
@@ -95,7 +95,11 @@ public final class LogCopy {
         this.rate = rate;
     }
 
-    /** Nothing is copied yet. @param rate bounds what is copied beside the owner */
+    /**
+     * Creates the copy's folder, but copies nothing yet.
+     *
+     * @param rate limits the background copying
+     */
     public static LogCopy begin(
             PartitionLog source, LogEnvironment from, LogEnvironment to, TopicId topicId, @Nullable DiskRate rate)
             throws IOException {
@@ -104,7 +108,7 @@ public final class LogCopy {
         return copy;
     }
 
-    /** Those that an earlier process has not completed. */
+    /** Deletes the copies that an earlier process left unfinished. */
     static void removeUnfinished(Path logsFolder) throws IOException {
         for (String name : LogFiles.folders(logsFolder, FOLDER)) {
             try {
@@ -115,7 +119,7 @@ public final class LogCopy {
         }
     }
 
-    /** Whether there is, or was, another one like the log in that folder. */
+    /** Whether the log in that folder is the source or the copy of a move. */
     static boolean isMarked(Path log) {
         return Files.exists(log.resolve(MARK));
     }
@@ -128,7 +132,7 @@ public final class LogCopy {
         return source.partition();
     }
 
-    /** What the log has and the copy lacks. */
+    /** The number of bytes that remain to be copied. */
     public long missingBytes() {
         LogState now = source.state();
         long missing = 0;
@@ -150,12 +154,12 @@ public final class LogCopy {
         return copied.values().stream().mapToLong(Copied::bytes).sum();
     }
 
-    /** What lies below is copied, as far as the log has not changed since. */
+    /** The offset below which the log is copied, unless it has changed since. */
     public long endOffset() {
         return endOffset;
     }
 
-    /** Copies what is in the log by now. */
+    /** Copies the log up to its current end. */
     public void catchUp() throws IOException {
         while (true) {
             LogState state = source.state();
@@ -207,7 +211,7 @@ public final class LogCopy {
             }
             to.force().file(path, into);
         }
-        // retention goes by it
+        // Retention uses the modification time.
         Files.setLastModifiedTime(path, Files.getLastModifiedTime(segment.path()));
         if (closed) copyIndexes(segment);
         copied.put(name(segment), new Copied(segment, cuts, end, closed));
@@ -225,8 +229,8 @@ public final class LogCopy {
     }
 
     /**
-     * Copies the rest of the log, which was closed, and gives the copy its name. All of it is on the disk then, with what is
-     * noted of it. After an exception {@link #takeBack} is to follow.
+     * Copies the rest of the closed log and renames the copy to the log's name. The copy and its recovery point are
+     * then durable. After an exception, call {@link #takeBack}.
      */
     public void complete() throws IOException {
         copy(source.state(), null);
@@ -246,7 +250,7 @@ public final class LogCopy {
         to.resources().recoveryPoints().write();
     }
 
-    /** Epochs, producers, whose records they are, and whatever else is kept beside the segments. */
+    /** Copies the epochs, producer snapshots, topic id and the other files beside the segments. */
     private void copyWhatElseIsThere() throws IOException {
         try (Stream<Path> files = Files.list(source.folder())) {
             for (Path file : (Iterable<Path>) files::iterator) {
@@ -260,7 +264,10 @@ public final class LogCopy {
         }
     }
 
-    /** What belongs to a segment goes with it, and what was left of one that was dropped, cut or replaced goes. */
+    /**
+     * Whether to skip a file: it was copied with its segment, or is left over from a deleted, truncated or replaced
+     * one.
+     */
     private boolean isCopiedOrGoes(String name) {
         if (name.endsWith(LogFiles.LOG_SUFFIX) || name.endsWith(".tmp")) return true;
         if (!OF_A_SEGMENT.matcher(name).matches() || OF_THE_LOG.stream().anyMatch(name::endsWith)) return false;
@@ -268,7 +275,7 @@ public final class LogCopy {
         return segment == null || (segment.closed && INDEXES.stream().anyMatch(name::endsWith));
     }
 
-    /** What has the name is left of an earlier move, or of a former topic. */
+    /** Clears the target path, where an earlier move or a deleted topic may have left a log. */
     private void makeRoom() throws IOException {
         Path place = LogFiles.folder(to.folder(), partition());
         if (!Files.exists(place)) return;
@@ -277,23 +284,28 @@ public final class LogCopy {
         else LogFolder.setAside(to.resources(), partition(), place, found);
     }
 
-    /** The copy was opened, and is the log from here on: the other one goes. What is left to do for that may take long. */
+    /**
+     * Switches readers to the opened copy and retires the source. Returns the deletion of the source, which may be
+     * slow.
+     */
     public Leftover succeededBy(PartitionLog opened) throws IOException {
         ((SegmentReader) source.reader()).follow((SegmentReader) opened.reader());
         Path away = from.putAway(partition(), topicId);
-        // before another log can come to that place; whoever reads now finds nothing there, and follows
+        // Release the files before another log can take that path. Readers then find no file and follow to the copy.
         for (Segment segment : source.state().segments()) segment.releaseFiles();
         unmark(opened.folder());
         return () -> from.resources().deletedLogs().empty(away);
     }
 
-    /** Files that nobody needs any more. Any thread. */
+    /** The files of a moved log, ready for deletion on any thread. */
     @FunctionalInterface
     public interface Leftover {
         void delete() throws IOException;
     }
 
-    /** After {@link #complete} has failed: there is only the log as it was. What cannot be removed goes when the log is opened next. */
+    /**
+     * Deletes the copy after {@link #complete} has failed. If that fails too, the next opening of the log deletes it.
+     */
     public void takeBack() {
         try {
             to.deleteCopy(partition(), topicId);
@@ -303,12 +315,12 @@ public final class LogCopy {
         }
     }
 
-    /** {@link #catchUp} ends soon, if it is under way. */
+    /** Makes a running {@link #catchUp} stop soon. */
     public void giveUp() {
         givenUp = true;
     }
 
-    /** What is left of it in the making, once nobody copies any more. */
+    /** Deletes the unfinished copy. Call it after copying has stopped. */
     public void remove() throws IOException {
         remove(folder);
     }

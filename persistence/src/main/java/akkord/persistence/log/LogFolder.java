@@ -10,12 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** The folder of one log, which holds one topic's records and no other's. */
+/** The folder of one log. It holds the records of only one topic id. */
 final class LogFolder {
 
     private LogFolder() {}
 
-    /** Finds or makes it. Records of a former topic of that name go out of the way. */
+    /** Finds or creates the folder. Sets aside the records of an earlier topic with the same name. */
     static Path of(LogResources resources, TopicPartition partition, TopicId topicId) throws IOException {
         Path folder = LogFiles.folder(resources.folder(), partition);
         create(resources, folder, LogFiles.noteName(partition, topicId));
@@ -35,7 +35,7 @@ final class LogFolder {
         resources.force().folder(resources.folder());
     }
 
-    /** A topic of this name was deleted while the node was away. Its records are kept, out of the way of the new one. */
+    /** Renames the log of an earlier topic with this name, deleted while the node was down. Its records are kept. */
     static void setAside(LogResources resources, TopicPartition partition, Path folder, TopicId former)
             throws IOException {
         resources.recoveryPoints().removeIf(note -> LogFiles.isNoteOf(partition, note));

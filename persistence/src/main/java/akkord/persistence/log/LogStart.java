@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where a log begins, as the name of an empty file {@code <offset>.start}, and the segments below that are on their way
- * out. The largest such offset counts. A name takes no space, so that a full disk can be emptied, and costs the same
- * however many logs there are. Only the log's owner calls it.
+ * Stores the log start offset as the name of an empty file, {@code <offset>.start}, and deletes the segments below it.
+ * The highest such offset is valid. An empty file needs no space, so retention works on a full disk, and its cost does
+ * not depend on the number of logs. Owner only.
  */
 final class LogStart {
 
@@ -28,14 +28,14 @@ final class LogStart {
         this.force = force;
     }
 
-    /** 0 when none was noted. */
+    /** The stored log start offset, or 0. */
     static long noted(Path folder) throws IOException {
         return all(folder).stream().mapToLong(Long::longValue).max().orElse(0);
     }
 
     /**
-     * Notes that the log begins with {@code offset}, and that these segments go for it. They are not missed at the next
-     * start, whatever ends this one: the note is on the disk first, and so are the names of the segments that stay.
+     * Durably stores the new log start offset and queues {@code gone} for deletion. The folder is forced first, so
+     * recovery after a crash finds the remaining segments and does not report the deleted ones as missing.
      */
     void note(long offset, List<Segment> gone) throws IOException {
         Path note = LogFiles.file(folder, offset, SUFFIX);
@@ -52,8 +52,8 @@ final class LogStart {
     }
 
     /**
-     * Deletes what is to go, also what an earlier call could not. Returns how many segments went. One that cannot be deleted is
-     * no failure: the log has a new start by now.
+     * Deletes the queued segments, including those that an earlier call failed to delete, and returns their number. A
+     * failure is only logged, since the log start has already moved.
      */
     int deleteDue() {
         int deleted = 0;
@@ -69,7 +69,7 @@ final class LogStart {
         return deleted;
     }
 
-    /** All files of the log are gone, and what has their names now is new. */
+    /** Clears the queue after all of the log's files were deleted: their names may now belong to new segments. */
     void nothingIsDue() {
         due.clear();
     }

@@ -6,13 +6,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What a log holds at one moment; replaced whole by its owner, read by anyone.
+ * An immutable view of a log. The owner replaces it as a whole; any thread reads it.
  *
- * @param segments by base offset, never empty, the last one is written to; nobody changes the array
- * @param activeBytes how much of the last segment may be read
+ * @param segments ordered by base offset and never empty; the last is the active segment. Must not be modified
+ * @param activeBytes the readable size of the active segment
  * @param logStartOffset the first offset kept
- * @param logEndOffset the next offset to give
- * @param recent of the last segment
+ * @param logEndOffset the next offset to assign
+ * @param recent the positions of the latest writes to the active segment
  */
 record LogState(Segment[] segments, int activeBytes, long logStartOffset, long logEndOffset, RecentWrites recent) {
 
@@ -67,13 +67,13 @@ record LogState(Segment[] segments, int activeBytes, long logStartOffset, long l
         return index == segments.length - 1 ? logEndOffset : segments[index + 1].baseOffset();
     }
 
-    /** Without what lies below {@code start}; segments go whole. */
+    /** The state with the log start at {@code start}, without the segments that are entirely below it. */
     LogState from(long start) {
         Segment[] kept = Arrays.copyOfRange(segments, indexOf(start), segments.length);
         return new LogState(kept, activeBytes, start, logEndOffset, recent);
     }
 
-    /** With these in the last segment; the first may lie behind the end, where compaction has left nothing in between. */
+    /** The state after appending these batches. The first may begin above the log end, where compaction left a gap. */
     LogState written(ByteBuffer[] batches) {
         int bytes = activeBytes;
         for (ByteBuffer batch : batches) bytes += batch.remaining();

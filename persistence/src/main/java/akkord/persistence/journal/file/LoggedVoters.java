@@ -9,14 +9,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The voters that the files of Raft's log name. Ratis notes them in a file of their own only when the entry has been applied: a
- * crash just before would else let a node forget with whom it votes.
+ * Reads the voters from the Raft log's files. Ratis stores them in a separate file only after the entry is applied, so
+ * a crash just before would otherwise make a node forget its voters.
  */
 public final class LoggedVoters {
 
     private LoggedVoters() {}
 
-    /** The last entry that changes them; null when there is none. The log must have been healed. */
+    /** The last entry that changes the voters, or null. The log must have been healed. */
     public static @Nullable LogEntryProto last(Path log) throws IOException {
         if (!Files.isDirectory(log)) return null;
         LogEntryProto last = null;
@@ -33,7 +33,7 @@ public final class LoggedVoters {
         return last;
     }
 
-    /** Looks at the fields' numbers only: what an entry holds may be large, and is of no interest here. */
+    /** Reads only the field numbers, to avoid parsing a large payload. */
     private static boolean changesVoters(byte[] bytes, RaftLogFiles.Frame frame) throws IOException {
         CodedInputStream in = input(bytes, frame);
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {

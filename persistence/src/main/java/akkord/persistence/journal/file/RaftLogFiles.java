@@ -17,12 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What Ratis does not do for the files of its log. A file is reserved ahead with zeros, so a power cut may leave
- * an entry whose end is zeros: Ratis takes that for damage, we cut it off, as it was never confirmed. Ratis passes
- * over entries behind a damaged length that leads past the file's end, and deletes a closed file in which it
- * finds no entry: we refuse to start instead.
+ * Checks and repairs the Raft log's files where Ratis does not. A file is preallocated with zeros, so a power cut may
+ * leave an entry that ends in zeros. Ratis treats that as damage; this class truncates it, since it was never
+ * confirmed. Ratis skips the entries after a damaged length that points past the end of the file, and deletes a closed
+ * file in which it finds no entry; this class refuses to start instead.
  *
- * <p>A file: 8 bytes, then entries: a protobuf varint, so many bytes, CRC-32C of both (4 bytes). Zeros at the end.
+ * <p>File format: an 8-byte header, the entries, then zeros. An entry is its length (protobuf varint), the payload, and
+ * a CRC-32C of both (4 bytes).
  */
 public final class RaftLogFiles {
 
@@ -36,7 +37,7 @@ public final class RaftLogFiles {
 
     private RaftLogFiles() {}
 
-    /** Entries from the beginning that are whole, and the byte after them. */
+    /** The intact entries at the start of a file: the position after them, and their number. */
     private record Whole(int end, long count) {}
 
     /** Where an entry's protobuf is in a file. */
@@ -56,7 +57,7 @@ public final class RaftLogFiles {
         return first;
     }
 
-    /** Whether any file holds, or once held, an entry; one that was only reserved ahead does not. */
+    /** Whether any file holds, or once held, an entry. A file that is only preallocated does not count. */
     public static boolean holdEntries(Path log) throws IOException {
         if (!Files.isDirectory(log)) return false;
         try (var files = Files.newDirectoryStream(log, "log_*")) {
@@ -65,14 +66,14 @@ public final class RaftLogFiles {
                 if (!name.matches() || name.group(2) != null || Long.parseLong(name.group(1)) > 0) return true;
                 byte[] bytes = Files.readAllBytes(file);
                 int end = dataEnd(bytes);
-                // also when its header is damaged: what follows may be entries
+                // A damaged header counts too: entries may follow it.
                 if (end > HEADER.length || !Arrays.equals(bytes, 0, end, HEADER, 0, end)) return true;
             }
         }
         return false;
     }
 
-    /** Those of a file that are whole, up to the first that is not. */
+    /** The entries of a file, up to the first damaged one. */
     static List<Frame> entries(byte[] bytes) {
         List<Frame> entries = new ArrayList<>();
         if (!startsWithHeader(bytes)) return entries;
@@ -85,7 +86,7 @@ public final class RaftLogFiles {
         return entries;
     }
 
-    /** @throws IOException naming the file, when confirmed entries in it would be passed over */
+    /** @throws IOException confirmed entries would be skipped; the message names the file */
     public static void heal(Path log) throws IOException {
         if (!Files.isDirectory(log)) return;
         try (var files = Files.newDirectoryStream(log, "log_*")) {
@@ -98,7 +99,7 @@ public final class RaftLogFiles {
         }
     }
 
-    /** Ratis reads the file again; it does refuse a wrong checksum, but does not say where. */
+    /** Ratis also rejects a wrong checksum when it reads the file, but does not say where it is. */
     private static void refuseUnlessWhole(Path file, long entries) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         Whole whole = startsWithHeader(bytes) ? wholeEntries(bytes) : new Whole(0, 0);
@@ -133,7 +134,7 @@ public final class RaftLogFiles {
         }
     }
 
-    /** The entry itself is whole: it may as well be kept. */
+    /** Whether only the checksum is incomplete, so that the entry can be kept. */
     private static boolean isOnlyChecksumCut(byte[] bytes, int at, int frame, int data) {
         int checksumAt = at + frame - CRC_BYTES;
         if (frame <= CRC_BYTES || data <= checksumAt || data > checksumAt + CRC_BYTES || checksumAt > bytes.length)
@@ -150,7 +151,9 @@ public final class RaftLogFiles {
         }
     }
 
-    /** A torn entry is the last one. Entries behind it mean damage, and that a length may lead past the end of all. */
+    /**
+     * A torn entry is always the last. A valid entry after it means damage, such as a length that points past the end.
+     */
     private static boolean isFollowedByAnEntry(byte[] bytes, int damaged, int data) {
         for (int at = damaged + 1; at < data; at++) if (isEntry(bytes, at)) return true;
         return false;
@@ -164,7 +167,7 @@ public final class RaftLogFiles {
         return bytes[payload + 1] == FIRST_FIELD && isCrcValid(bytes, at, frame);
     }
 
-    /** Whether the last entry is whole but for its length, which a checksum over the right length shows. */
+    /** Whether only the last entry's length is damaged: the checksum matches once the length is corrected. */
     private static boolean isOnlyLengthDamaged(byte[] bytes, int at, int data) {
         for (int zeros = 0; zeros < CRC_BYTES; zeros++) {
             for (int lengthBytes = 1; lengthBytes < CRC_BYTES; lengthBytes++) {
@@ -209,7 +212,9 @@ public final class RaftLogFiles {
         return end;
     }
 
-    /** Length, payload and checksum of the entry at {@code at}; -1 when the length itself is cut; 0 at zeros. */
+    /**
+     * The size of the entry at {@code at}, with length and checksum; -1 if the length is truncated, 0 at the padding.
+     */
     private static int frameBytes(byte[] bytes, int at) {
         long length = 0;
         for (int i = 0; i < 5 && at + i < bytes.length; i++) {

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshot files of the journal's state at start: the newest whole one is used. A damaged one is set aside
- * as {@code .corrupt} when the log reaches back to the one before it; otherwise the start is refused.
+ * Loads the newest intact snapshot file at startup. A damaged one is renamed to {@code .corrupt} if the log reaches
+ * back to the previous snapshot; otherwise the start fails.
  */
 public final class SnapshotFiles {
 
@@ -30,15 +30,15 @@ public final class SnapshotFiles {
 
     private SnapshotFiles() {}
 
-    /** A file by its name; newer ones have higher indexes. */
+    /** A snapshot file, with the term and index from its name. */
     public record Named(Path file, TermIndex at) {}
 
     /** The state as of {@code at}. */
     public record Loaded(TermIndex at, StateFile.Contents contents) {}
 
     /**
-     * Ratis 3.3.0 sets the folder with the snapshots aside before it puts the one that a leader sent in its place. Who was killed
-     * between the two has the former one still.
+     * Ratis 3.3.0 renames the snapshot folder before it moves the leader's snapshot into its place. This restores the
+     * old folder after a crash between the two steps.
      */
     public static void restoreFolder(Path root) throws IOException {
         Path folder = root.resolve("sm");
@@ -50,7 +50,7 @@ public final class SnapshotFiles {
         }
     }
 
-    /** What fails leaves nothing behind: on a full disk it would hold the space that the log waits for. */
+    /** Deletes the draft after a failure: on a full disk it would take the space that the log needs. */
     public static MD5Hash write(Path target, StateFile.Contents contents) throws IOException {
         Path draft = target.resolveSibling(DRAFT + target.getFileName());
         try {
@@ -109,7 +109,7 @@ public final class SnapshotFiles {
         return null;
     }
 
-    /** Ratis would start on it, and never lead. */
+    /** With a gap between snapshot and log, Ratis would start but never become leader. */
     private static void refuseGap(Path log, long logFrom, long covered) throws IOException {
         if (logFrom > covered + 1)
             throw new IOException("The journal's log in " + log + " begins at entry " + logFrom
@@ -140,7 +140,9 @@ public final class SnapshotFiles {
                 MD5FileUtil.getDigestFileForFile(damaged.file().toFile()).toPath());
     }
 
-    /** Ratis takes a folder with an unreadable digest for one without snapshots; ours carry their own checksums. */
+    /**
+     * Rewrites an unreadable digest, which would make Ratis ignore all snapshots. The files have their own checksums.
+     */
     private static void keepDigestReadable(Path file) throws IOException {
         try {
             if (MD5FileUtil.readStoredMd5ForFile(file.toFile()) != null) return;

@@ -1,6 +1,7 @@
 /**
- * Ratis' files in the journal's folder, as a start finds them: a torn end of the log is healed, the voters are read from the log, and
- * the newest whole snapshot is chosen. Knows the formats of Ratis and the journal's state; not the running server.
+ * Checks Ratis' files in the journal's folder at startup: repairs a torn end of the log, reads the voters from the log,
+ * and chooses the newest intact snapshot. Knows Ratis' file formats and the journal's state, but not the running
+ * server.
  */
 @NullMarked
 package akkord.persistence.journal.file;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Cuts bytes into pieces and joins them again. Remoting may lose pieces, so what is not whole is forgotten, the
- * oldest first, when more than {@code assembliesMax} are unfinished; the caller times out. Of one thread.
+ * Splits messages into pieces and reassembles them. Remoting may lose pieces, so the oldest incomplete message is
+ * dropped beyond {@code assembliesMax}, and its caller times out. Not thread-safe.
  */
 final class Assembly {
 
@@ -40,7 +40,7 @@ final class Assembly {
         return pieces;
     }
 
-    /** The whole, when this piece was its last; empty when it is not, or a piece before it was lost. */
+    /** Returns the whole message after its last piece; empty before that, or if a piece was lost. */
     Optional<byte[]> add(String from, Piece piece) {
         if (piece.count() == 1) return Optional.of(piece.bytes());
         Key key = new Key(from, piece.call(), piece.isAnswer());

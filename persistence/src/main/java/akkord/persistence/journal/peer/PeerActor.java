@@ -4,7 +4,7 @@ import akka.actor.AbstractActor;
 import akka.actor.ActorRef;
 import akka.actor.Props;
 
-/** The journal's well-known actor of a node: joins pieces and gives the whole to {@link PeerCalls}. */
+/** The journal's actor at a fixed path on each node. Reassembles messages and passes them to {@link PeerCalls}. */
 final class PeerActor extends AbstractActor {
 
     static final String NAME = "akkord-journal";

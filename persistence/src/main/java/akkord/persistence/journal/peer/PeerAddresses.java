@@ -3,7 +3,7 @@ package akkord.persistence.journal.peer;
 import akka.actor.Address;
 import java.util.Optional;
 
-/** Where the nodes of the journal are now. Asked before every call, from any thread; it must not block. */
+/** Looks up the current address of a node. Called before every request, on any thread; must not block. */
 @FunctionalInterface
 public interface PeerAddresses {
 

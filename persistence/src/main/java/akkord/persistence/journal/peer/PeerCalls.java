@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Calls of the journal to its other nodes, and the answers to theirs. A call ends in its answer, in the
- * sentence with which the other node refused it, or in a timeout: then it is not known whether it was served.
+ * Sends requests to the journal's other nodes and serves theirs. A call ends with a response, with the other node's
+ * error message, or with a timeout, after which it is unknown whether the request was executed.
  */
 public final class PeerCalls implements AutoCloseable {
 
@@ -34,19 +34,19 @@ public final class PeerCalls implements AutoCloseable {
     private final Map<Byte, Handler> handlers = new ConcurrentHashMap<>();
     private final Map<Byte, LongAdder> made = new ConcurrentHashMap<>();
     private final Map<Long, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
-    // from anywhere, so that answers to calls of this node's former life are not taken for others
+    // Starts at a random value, so that responses meant for this node's previous process match no call.
     private final AtomicLong callIds =
             new AtomicLong(ThreadLocalRandom.current().nextLong());
     private final ActorRef actor;
     private volatile boolean closed;
 
-    /** Serves one kind of call. May block; its failure reaches the caller as a sentence. */
+    /** Serves one kind of call. May block. The message of a failure is sent to the caller. */
     @FunctionalInterface
     public interface Handler {
         CompletionStage<byte[]> handle(byte[] request) throws IOException;
     }
 
-    /** One in an actor system, ever. */
+    /** Create at most one for an actor system. */
     public PeerCalls(ExtendedActorSystem system, PeerAddresses addresses, PeerTuning tuning) {
         this.system = system;
         this.addresses = addresses;
@@ -65,14 +65,14 @@ public final class PeerCalls implements AutoCloseable {
         return count == null ? 0 : count.sum();
     }
 
-    /** Until the next {@link #serve}, all are refused. */
+    /** Removes all handlers, so that requests are refused until the next {@link #serve}. */
     public void serveNothing() {
         handlers.clear();
     }
 
     /**
-     * Asks another node. Fails with an {@link IOException} whose sentence says why. What depends on the answer runs on the
-     * thread that received it, and must not block.
+     * Sends a request to another node. Fails with an {@link IOException} that says why. Callbacks run on the thread
+     * that receives the response, and must not block.
      */
     public CompletableFuture<byte[]> call(int nodeId, byte kind, byte[] request, Duration timeout) {
         if (closed) return failed("This node's journal was stopped.");
@@ -102,7 +102,7 @@ public final class PeerCalls implements AutoCloseable {
         return CompletableFuture.failedFuture(new IOException(why));
     }
 
-    /** Raft tries again at once, and would do so a hundred times a second. */
+    /** Delays the failure, since Raft retries at once and would do so a hundred times a second. */
     private CompletableFuture<byte[]> failedLater(String why) {
         Executor later =
                 CompletableFuture.delayedExecutor(tuning.unknownAddressDelay().toMillis(), TimeUnit.MILLISECONDS);
@@ -110,9 +110,9 @@ public final class PeerCalls implements AutoCloseable {
     }
 
     /**
-     * Looked for with each message. A reference made of the address would do only if the actor were there before the first
-     * message: else Artery (Akka 2.8.5) gives a number to a reference to nobody, and from a minute later on, when the sender
-     * is told to say the number only, nothing arrives any more.
+     * Uses a selection, which is resolved for each message. An {@code ActorRef} built from the address works only if
+     * the actor exists before the first message. Otherwise Artery (Akka 2.8.5) assigns a compression id to a dead
+     * reference, and all messages are lost once the sender starts using that id, about a minute later.
      */
     private ActorSelection actorAt(Address address) {
         return system.actorSelection(
@@ -125,7 +125,7 @@ public final class PeerCalls implements AutoCloseable {
 
     void onAnswer(long call, byte kind, byte[] bytes) {
         CompletableFuture<byte[]> answer = pending.get(call);
-        // late: its caller has given up
+        // A late response: the call has timed out.
         if (answer == null) return;
         if (kind == Piece.ANSWER) answer.complete(bytes);
         else answer.completeExceptionally(new IOException(new String(bytes, StandardCharsets.UTF_8)));
@@ -163,12 +163,12 @@ public final class PeerCalls implements AutoCloseable {
         return deepest.getMessage() == null ? deepest.toString() : deepest.getMessage();
     }
 
-    /** Of threads, as Raft's calls wait for the disk. */
+    /** A dispatcher for blocking work, since Raft's calls wait for the disk. */
     public Executor dispatcher() {
         return system.dispatchers().lookup(DISPATCHER);
     }
 
-    /** What waits fails; nothing is sent or served any more. */
+    /** Fails the pending calls, and stops sending and serving. */
     @Override
     public void close() {
         closed = true;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class PieceSerializer extends JSerializer {
 
     private static final int HEADER_BYTES = 17;
-    /** Akka's own use numbers below 40; must never change. */
+    /** Must never change. Akka reserves the identifiers below 40. */
     private static final int IDENTIFIER = 0x414B4A50;
 
     @Override

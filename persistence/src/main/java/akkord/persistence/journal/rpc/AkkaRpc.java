@@ -11,8 +11,8 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 
 /**
- * Raft's messages over Akka remoting. Ratis makes one by its class name, so it is public and has a constructor
- * without arguments; what it needs comes in Ratis' parameters.
+ * Raft's transport over Akka remoting. Ratis instantiates it by class name, so it is public and has a no-argument
+ * constructor; its dependencies come in Ratis' parameters.
  */
 public final class AkkaRpc implements RpcType {
 

@@ -69,8 +69,8 @@ final class AkkaServerRpc implements RaftServerRpc {
     }
 
     /**
-     * The leader counts on a snapshot as soon as it is told that all of it has come: then its name is to be there after a loss of
-     * power, too. Ratis puts a new folder in the place of the one with the snapshots.
+     * Forces the renamed snapshot folder before responding to the last chunk: the leader then relies on the snapshot,
+     * so it must survive a power loss.
      */
     private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         InstallSnapshotReplyProto reply = server.installSnapshot(request);
@@ -128,7 +128,7 @@ final class AkkaServerRpc implements RaftServerRpc {
         }
     }
 
-    /** Where a peer is, {@code PeerAddresses} says at every call. */
+    /** Nothing to do: {@code PeerAddresses} resolves the peer for every call. */
     @Override
     public void addRaftPeers(Collection<RaftPeer> added) {}
 

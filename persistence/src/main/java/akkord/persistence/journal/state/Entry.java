@@ -43,7 +43,7 @@ public final class Entry {
         return operations;
     }
 
-    /** One entry with the operations of all, in that order. */
+    /** Joins the operations of several entries into one entry, in order. */
     public static byte[] join(List<byte[]> entries, int sizeBytes) {
         ByteBuffer joined = ByteBuffer.allocate(sizeBytes).put((byte) VERSION).putInt(0);
         int count = 0;
@@ -58,7 +58,7 @@ public final class Entry {
         return ByteBuffer.wrap(entry).getInt(1);
     }
 
-    /** Of the outcomes of joined entries those of each. */
+    /** Splits the outcomes of a joined entry into those of each original entry. */
     public static List<byte[]> split(byte[] outcomes, List<byte[]> entries) {
         List<byte[]> each = new ArrayList<>(entries.size());
         int from = 4;

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How the journal's entries and snapshot files spell text, bytes and lists: a 4-byte length, then the thing. */
+/** Encodes text, bytes and lists in the journal's entries and snapshots: a 4-byte length, then the content. */
 final class FieldEncoding {
 
     private FieldEncoding() {}

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What is kept of one persistence id. Not safe for several threads: {@link JournalState} guards it. */
+/** The events and snapshots of one persistence id. Not thread-safe: {@link JournalState} guards it. */
 public final class History {
 
     private static final byte[] NONE = {};
@@ -21,7 +21,7 @@ public final class History {
     private long eventBytes;
     private final TreeMap<Long, StoredSnapshot> snapshots = new TreeMap<>();
 
-    /** @param highest sequence number that may have been used before, by an id that is forgotten */
+    /** @param highest the highest sequence number that a forgotten id may have used */
     History(long highest) {
         this.highest = highest;
     }
@@ -40,7 +40,7 @@ public final class History {
         return eventBytes;
     }
 
-    /** Of the newest one, as it is stored under this id. */
+    /** The newest snapshot's bytes, as stored under this id. */
     byte[] snapshotBytes() {
         return snapshots.isEmpty() ? NONE : snapshots.lastEntry().getValue().bytes();
     }
@@ -50,14 +50,15 @@ public final class History {
         return highest == 0 && isEmpty();
     }
 
-    /** Whether all that counts was deleted but the highest sequence number. */
+    /** Whether no event and no usable snapshot is left. */
     boolean isEmpty() {
         return events.isEmpty() && snapshots.values().stream().allMatch(snapshot -> isOver(snapshot.sequenceNr()));
     }
 
     /**
-     * Events that came after a snapshot are deleted only when a later one is there, or with all that there was. So nobody goes on from
-     * a snapshot that was to be deleted next, when its node ended, or that came late.
+     * Whether a snapshot is obsolete because events after it were deleted. That happens only after a later snapshot or
+     * when the whole history is deleted. An actor must not recover from such a snapshot, which remains if its node
+     * crashed before deleting it or if it was saved late.
      */
     private boolean isOver(long snapshot) {
         // parts of snapshots have no events
@@ -66,8 +67,9 @@ public final class History {
     }
 
     /**
-     * Whether events from that number on were deleted that whoever replays them needs: another snapshot has replaced them since it
-     * read its own, or found none. Nobody needs those of one that has ended.
+     * Whether events that a replay from {@code from} needs were deleted, because a newer snapshot replaced them after
+     * the actor loaded its own or found none. False for a replay from the start of a history that was deleted
+     * completely.
      */
     boolean lacks(long from) {
         return isOver(from - 1)

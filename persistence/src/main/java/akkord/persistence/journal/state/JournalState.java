@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * All that is in the journal, by persistence id, in memory. Changed by one thread (Raft's applier), read by
- * many: one lock, held briefly. Events are handed out as the arrays that are kept; nobody changes them.
+ * The journal's contents, by persistence id, in memory. Raft's applier thread changes it and many threads read it,
+ * under one briefly held lock. Events are returned without copying and must not be modified.
  *
- * <p>An id of which everything was deleted is forgotten after a while. What is left of all those together is one number that none of
- * them has reached. An id that is not known goes on from there: so one that comes back never uses a sequence number again, and a
- * writer from before is refused, since the number that it goes on from is smaller.
+ * <p>An id whose events and snapshots were all deleted is forgotten after a while. Only one number is kept for all
+ * forgotten ids, higher than any of their sequence numbers, and an unknown id continues from it. So a returning id
+ * never reuses a sequence number, and a stale writer is rejected because its number is lower.
  */
 public final class JournalState {
 
@@ -59,14 +59,16 @@ public final class JournalState {
         return done(forget.persistenceId());
     }
 
-    /** Nodes must agree on who is known, so that a history in which nothing ever was is dropped by all, as when they start. */
+    /**
+     * Drops a history that was never written to, as loading a snapshot does, so that all nodes agree on the known ids.
+     */
     private Outcome done(String persistenceId) {
         History history = histories.get(persistenceId);
         if (history != null && history.isBlank()) histories.remove(persistenceId);
         return new Outcome(true, highestSequenceNr(persistenceId));
     }
 
-    /** Then only who knows {@link Operation.Forget} can read the log, or this state. */
+    /** If true, only versions that know {@link Operation.Forget} can read the log or this state. */
     public synchronized boolean hasForgotten() {
         return forgottenTo > 0;
     }
@@ -81,7 +83,7 @@ public final class JournalState {
         return history == null ? forgottenTo : history.highest();
     }
 
-    /** Whether the events of an id take more than so many bytes, and more than its newest snapshot. */
+    /** Whether the id's events are larger than {@code bytesMin} and than its newest snapshot. */
     public synchronized boolean eventsOutweighSnapshot(String persistenceId, long bytesMin) {
         History history = histories.get(persistenceId);
         return history != null
@@ -115,7 +117,7 @@ public final class JournalState {
         return history == null ? Optional.empty() : Optional.ofNullable(history.newestSnapshot(range));
     }
 
-    /** The highest sequence numbers of the ids of which nothing else is left. */
+    /** The ids without events or usable snapshots, each with its highest sequence number. */
     public synchronized Map<String, Long> empty() {
         Map<String, Long> found = new HashMap<>();
         histories.forEach((id, history) -> {
@@ -124,7 +126,7 @@ public final class JournalState {
         return found;
     }
 
-    /** The ids of which there is more. */
+    /** The ids that have events or usable snapshots. */
     public synchronized Set<String> kept() {
         Set<String> found = new HashSet<>();
         histories.forEach((id, history) -> {

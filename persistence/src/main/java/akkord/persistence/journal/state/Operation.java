@@ -9,10 +9,10 @@ import java.util.List;
 /** One change of the journal's state. Several share one Raft entry; see {@link Entry}. */
 public sealed interface Operation {
 
-    /** The kind of {@link Forget}, which voters before it do not know. */
+    /** The kind byte of {@link Forget}, which older voters do not know. */
     byte FORGET = 5;
 
-    /** Bytes it takes in an entry, near enough to bound entries by. */
+    /** The approximate encoded size, used to limit the size of entries. */
     int sizeBytes();
 
     void writeTo(DataOutputStream out) throws IOException;
@@ -89,8 +89,8 @@ public sealed interface Operation {
     }
 
     /**
-     * Nothing is left of an id but its highest sequence number: it need not be remembered for that id alone. Without effect if
-     * there is anything else by then. See {@code EmptyIdSweep} and {@code ReplicatedJournal.useNewerFormsWhen}.
+     * Forgets an id that has only its highest sequence number left. Has no effect if the id has been written to since.
+     * See {@code EmptyIdSweep} and {@code ReplicatedJournal.useNewerFormsWhen}.
      */
     record Forget(String persistenceId, long highestSequenceNr) implements Operation {
         @Override

@@ -1,9 +1,9 @@
 package akkord.persistence.journal.state;
 
 /**
- * What became of one operation.
+ * The result of one operation.
  *
- * @param accepted false when a write did not begin right after the highest sequence number
- * @param highestSequenceNr of its persistence id, afterwards
+ * @param accepted false if a write did not begin right after the highest sequence number
+ * @param highestSequenceNr the persistence id's highest sequence number after the operation
  */
 public record Outcome(boolean accepted, long highestSequenceNr) {}

@@ -6,19 +6,21 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A snapshot that is larger than the journal takes at a time is kept in parts, each as a snapshot of an id of its own with the
- * same number; under the actor's own id there is only how many they are.
+ * Stores a large snapshot in parts. Each part is a snapshot under its own id, with the same sequence number; the
+ * actor's own id holds only a head with the number of parts.
  */
 public final class SnapshotParts {
 
-    /** No snapshot of Akka's begins so: the first four bytes would be the length of a header. */
+    /** No Akka snapshot begins with these bytes: its first four bytes are the length of a header. */
     private static final long MAGIC = 0x414B4A53_50415254L;
 
     private static final int HEAD_BYTES = 2 * Long.BYTES;
 
     private SnapshotParts() {}
 
-    /** Actors are named by users after what their ids begin with: no group's name makes it this. */
+    /**
+     * Users choose only the end of a persistence id, such as a group's name, so this prefix cannot collide with one.
+     */
     public static String id(String persistenceId, int part) {
         return "snapshot-part-" + part + "|" + persistenceId;
     }
@@ -30,12 +32,12 @@ public final class SnapshotParts {
         return parts;
     }
 
-    /** What is stored under the actor's own id. */
+    /** The head, which is stored under the actor's own id. */
     public static byte[] head(int parts) {
         return ByteBuffer.allocate(HEAD_BYTES).putLong(MAGIC).putLong(parts).array();
     }
 
-    /** Of what is stored under the actor's own id; 0: it is the snapshot itself. */
+    /** The number of parts if {@code stored} is a head; 0 if it is a whole snapshot. */
     public static int count(byte[] stored) {
         if (stored.length != HEAD_BYTES) return 0;
         ByteBuffer head = ByteBuffer.wrap(stored);

@@ -1,6 +1,6 @@
 package akkord.persistence.journal.state;
 
-/** Which snapshots of an id are meant; all bounds inclusive. */
+/** Selects snapshots of an id; all bounds are inclusive. */
 public record SnapshotRange(long minSequenceNr, long maxSequenceNr, long minTimestampMillis, long maxTimestampMillis) {
 
     boolean holds(long sequenceNr, long timestampMillis) {

@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * A snapshot of the whole state in one file: magic, version, then per persistence id a length, a CRC-32C and
- * that many bytes; at the end the length -1 and the number of ids, so that a cut file is never taken for whole.
- * In version 2 the version is followed by the number that ids which are forgotten have not reached (8 bytes, and 4 to check
- * them). A state that has forgotten none is written as version 1, which every Akkord reads.
+ * A snapshot of the whole state in one file: magic, version, then for each persistence id a length, a CRC-32C and the
+ * payload. It ends with the length -1 and the number of ids, so that truncation is detected. Version 2 adds, after the
+ * version, the sequence number above all forgotten ids (8 bytes and a 4-byte checksum). A state without forgotten ids
+ * is written as version 1, which every Akkord version reads.
  *
- * <p>Read and written id by id: in memory is what is kept, and one id twice.
+ * <p>The file is read and written one id at a time, so only one id's data is in memory twice.
  */
 public final class StateFile {
 
@@ -72,7 +72,11 @@ public final class StateFile {
         }
     }
 
-    /** For another node. @param one of one id, or none */
+    /**
+     * Encodes a history for another node.
+     *
+     * @param one holds at most one id
+     */
     static byte[] encodeOne(Contents one) {
         try (ByteArrayOutputStream bytes = new ByteArrayOutputStream();
                 DataOutputStream out = new DataOutputStream(bytes)) {
@@ -105,7 +109,7 @@ public final class StateFile {
         return bytes.toByteArray();
     }
 
-    /** @param size of the file: a damaged length must not allocate more */
+    /** @param size the file's size, which limits the allocation for a damaged length */
     private static Contents decode(DataInputStream in, long size) throws IOException {
         if (in.readInt() != MAGIC) throw new IOException("it does not begin as a snapshot does.");
         int version = in.readInt();
