@@ -34,7 +34,7 @@ final class ProducerStates {
     private final Path folder;
     private final Clock clock;
     private boolean rolled;
-    /** What the newest good snapshot is of; -1: there is none. */
+    /** The offset of the newest valid snapshot; -1 if there is none. */
     private long snapshotOffset = -1;
 
     ProducerStates(Path folder, Clock clock, int producersMax) {
@@ -47,7 +47,9 @@ final class ProducerStates {
         return table;
     }
 
-    /** Makes the table fit the log, from the newest good snapshot on. Those beyond the log's end are of batches that are gone. */
+    /**
+     * Rebuilds the table from the newest valid snapshot and the batches after it. Deletes snapshots beyond the log end.
+     */
     void recover(LogState state, SegmentReader reader) throws IOException {
         dropAbove(state.logEndOffset());
         table.load(ProducerSnapshot.EMPTY);
@@ -66,7 +68,10 @@ final class ProducerStates {
         if (from < state.logEndOffset()) replay(state, from, reader);
     }
 
-    /** Its end was cut: mostly so little that what is known of the producers tells how they were before. */
+    /**
+     * Adjusts the table after a truncation. A short one can usually be undone in memory; otherwise the table is
+     * recovered.
+     */
     void truncated(LogState state, SegmentReader reader) throws IOException {
         if (snapshotOffset > state.logEndOffset()) snapshotOffset = -1;
         if (!table.cutTo(state.logEndOffset())) recover(state, reader);
@@ -103,14 +108,14 @@ final class ProducerStates {
         }
     }
 
-    /** A segment was begun: there is more to read at the next start, unless a snapshot is made. */
+    /** Called after a roll. The next append writes a snapshot, so that recovery has less to replay. */
     void rolled() {
         rolled = true;
     }
 
     /**
-     * Before the write, which uses the buffers up: a leader has judged and staged these already, what another leader
-     * has judged is staged as it is.
+     * Stages batches that another leader has validated; a leader has staged its own already. Call it before the write,
+     * which consumes the buffers.
      */
     void appending(ByteBuffer[] batches) {
         if (table.hasStaged()) return;
@@ -124,18 +129,18 @@ final class ProducerStates {
         }
     }
 
-    /** They are in the log now. */
+    /** Commits the staged batches once they are in the log. */
     void appended(long logEndOffset) {
         table.commit();
         if (rolled) snapshot(logEndOffset);
     }
 
-    /** A snapshot, unless the newest is of this offset: a start after a crash has only the rest to read. */
+    /** Writes a snapshot unless there is one for this offset, so that recovery replays only later batches. */
     void checkpoint(long logEndOffset) {
         if (logEndOffset != snapshotOffset) snapshot(logEndOffset);
     }
 
-    /** Writes the table down; not forced, because one that a crash has spoilt is known by its checksum and done without. */
+    /** Writes a snapshot. It is not forced: one that a crash has damaged fails its checksum and is ignored. */
     void snapshot(long logEndOffset) {
         table.rollBack(logEndOffset);
         rolled = false;
@@ -153,8 +158,8 @@ final class ProducerStates {
     }
 
     /**
-     * The same, and those of before {@code changing} go: batches and markers below it are about to go that they would need to be
-     * brought up to date.
+     * Writes a snapshot and deletes those below {@code changing}. Replaying from them would need batches and markers
+     * that compaction is about to remove.
      */
     void snapshotBefore(long changing, long logEndOffset) throws IOException {
         checkpoint(logEndOffset);
@@ -167,7 +172,7 @@ final class ProducerStates {
         for (long offset : newestFirst()) if (offset > logEndOffset) Files.deleteIfExists(file(offset));
     }
 
-    /** Snapshots from before the log's start cannot be brought up to date any more. */
+    /** Deletes the snapshots below the log start, from which no replay is possible any more. */
     void startMoved(long logStartOffset, long logEndOffset) throws IOException {
         List<Long> all = newestFirst();
         if (all.isEmpty() || all.get(0) < logStartOffset) snapshot(logEndOffset);

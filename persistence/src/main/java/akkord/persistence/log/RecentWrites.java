@@ -3,8 +3,8 @@ package akkord.persistence.log;
 import java.util.Arrays;
 
 /**
- * Where the latest writes to the active segment begin, each with a batch. Followers and consumers that keep up go on at
- * such a place: they need neither the index nor a look at the file. Immutable.
+ * The file positions of the latest writes to the active segment. Followers and consumers that keep up read from one of
+ * these, so they need no index lookup and no header read. Immutable.
  */
 final class RecentWrites {
 
@@ -20,7 +20,7 @@ final class RecentWrites {
         this.positions = positions;
     }
 
-    /** One write more, behind all others: the batch with {@code baseOffset} stands at {@code position}. */
+    /** Returns a copy with one more write, whose first batch has {@code baseOffset} and is at {@code position}. */
     RecentWrites with(long baseOffset, int position) {
         int kept = Math.min(offsets.length, KEPT - 1);
         long[] newOffsets = Arrays.copyOfRange(offsets, offsets.length - kept, offsets.length + 1);
@@ -30,7 +30,7 @@ final class RecentWrites {
         return new RecentWrites(newOffsets, newPositions);
     }
 
-    /** Where the batch that begins with {@code offset} stands; -1 if that is not known. */
+    /** The position of the batch that begins with {@code offset}; -1 if it is not known. */
     int positionOf(long offset) {
         for (int i = offsets.length - 1; i >= 0 && offsets[i] >= offset; i--)
             if (offsets[i] == offset) return positions[i];
@@ -43,7 +43,7 @@ final class RecentWrites {
         return -1;
     }
 
-    /** The first offset of the batch that stands at {@code position}, which {@link #beginAtOrBefore} has given. */
+    /** The base offset of the batch at {@code position}, which must come from {@link #beginAtOrBefore}. */
     long offsetAt(int position) {
         for (int i = positions.length - 1; i >= 0; i--) if (positions[i] == position) return offsets[i];
         throw new IllegalArgumentException("no write is known to begin at " + position);

@@ -23,9 +23,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the segments of a log. Above the recovery point every batch is checked; the first that is not whole
- * and valid, and everything behind it, is cut, if a crash can have left it so. Below it nothing is read but what must be
- * there, and nothing is ever cut.
+ * Opens and recovers the segments of a log. Every batch above the recovery point is checked, and the log is truncated
+ * at the first invalid one if a crash can explain it. Below the recovery point, recovery only checks that the expected
+ * files and bytes exist, and never truncates.
  */
 final class Recovery {
 
@@ -35,16 +35,16 @@ final class Recovery {
     private final PageCache pageCache;
     private final Force force;
     private final @Nullable RecoveryPoint point;
-    /** What lies below was deleted. */
+    /** The stored log start offset. */
     private final long start;
 
     private int first;
     private long logStartOffset;
     private long end;
     private long checkedFrom;
-    /** Those that begin in what was checked, with their first offset. */
+    /** The leader epochs found in the scanned part, each with its first offset. */
     private final NavigableMap<Integer, Long> epochs = new TreeMap<>();
-    /** Of the last batch before what is checked. */
+    /** The leader epoch of the last batch before the scanned part. */
     private int epochBefore = -1;
 
     /** @param point null if it is not known: then only a torn tail of the last segment may be cut */
@@ -59,7 +59,7 @@ final class Recovery {
         this.point = point == null ? null : point.withStart(start);
     }
 
-    /** The log as it stands now, whole. */
+    /** Recovers the log and returns its state. */
     LogState run() throws IOException {
         List<Segment> segments = open();
         if (segments.isEmpty()) segments.add(Segment.create(files, force, folder, firstOffset(), indexIntervalBytes));
@@ -73,7 +73,7 @@ final class Recovery {
             Segment segment = segments.get(i);
             if (i > first && segment.baseOffset() != end) {
                 String why = "it should begin with offset " + end;
-                // a process that ends leaves no gap between segments: their deletion begins with the newest
+                // A process crash leaves no gap between segments, since truncation deletes the newest first.
                 if (pageCache == PageCache.KEPT) throw new DamagedLogException(segment.path(), 0, why);
                 fault(segments, i, 0, why);
                 break;
@@ -87,8 +87,8 @@ final class Recovery {
     }
 
     /**
-     * A lost page cache may take the names of the first segments and leave a later one, as long as nothing was forced. A
-     * start that moved is written down before a segment goes for it, so no log begins behind what is noted.
+     * If nothing was forced, a lost page cache may lose the first segment files and keep a later one. The log start is
+     * stored before any segment is deleted, so a first segment above the stored start means such a loss.
      */
     private boolean hasLostItsBeginning(List<Segment> segments, RecoveryPoint point) {
         return pageCache == PageCache.MAY_BE_LOST
@@ -107,12 +107,14 @@ final class Recovery {
     }
 
     /**
-     * Also behind the last record: what was deleted is not missed, though a lost page cache took it as well. Were the log to go
-     * on with a lower offset, that record would be below the start that is written down, and deleted by the next start.
+     * Replaces all segments with an empty one at {@code offset}. Also used when the log ends below its stored start
+     * because the page cache lost records that were deleted anyway: a record appended below that start would be deleted
+     * at the next restart.
      */
     private void startAgain(List<Segment> segments, long offset) throws IOException {
         Segment fresh = Segment.create(files, force, folder, offset, indexIntervalBytes);
-        // by name on the disk before the others go, oldest first: a start that is cut off here is finished by the next
+        // Make the new file durable, then delete the others, oldest first, so that the next start can finish after a
+        // crash.
         force.folder(folder);
         for (Segment segment : segments) segment.delete();
         segments.clear();
@@ -129,7 +131,9 @@ final class Recovery {
                 "the file is missing, offsets up to " + point.offset() + " were in it");
     }
 
-    /** The log may begin behind the recovery point: then what the point named has been deleted, not lost. */
+    /**
+     * Moves a recovery point that is below the log start up to the oldest segment: its segment was deleted, not lost.
+     */
     private static RecoveryPoint aboveDeleted(RecoveryPoint point, long oldest) {
         if (point.segmentBase() >= oldest || point.logStartOffset() < oldest) return point;
         return new RecoveryPoint(point.logStartOffset(), oldest, oldest, 0);
@@ -171,7 +175,7 @@ final class Recovery {
         }
     }
 
-    /** The segment that the recovery point lies in; what was durable must be there. */
+    /** The index of the segment that holds the recovery point. Fails if durable data is missing. */
     private int segmentOf(List<Segment> segments, RecoveryPoint from) throws IOException {
         if (segments.get(0).baseOffset() > from.logStartOffset())
             throw new DamagedLogException(
@@ -219,7 +223,7 @@ final class Recovery {
                 if (walk.position() == segment.size()) return true;
                 segment.indexes().add(walk);
                 segment.aborted().add(walk.aborted());
-                // not from where this batch begins: its epoch may have had others before it that were compacted away
+                // The epoch starts at the previous batch's end, since its first batches may have been compacted away.
                 if (epochs.isEmpty() || walk.leaderEpoch() > epochs.lastKey()) epochs.put(walk.leaderEpoch(), end);
                 end = walk.lastOffset() + 1;
                 walk.advance();
@@ -227,7 +231,10 @@ final class Recovery {
         }
     }
 
-    /** As its header says, for a log may go on in a lower epoch than the highest it had; see {@link PartitionLog#append}. */
+    /**
+     * The epoch of the batch before {@code position}, read from its header, since a log may continue in an epoch below
+     * its highest; see {@link PartitionLog#append}.
+     */
     private int epochBefore(List<Segment> segments, int index, int position) throws IOException {
         if (index == 0 && position == 0) return -1;
         Segment segment = segments.get(position > 0 ? index : index - 1);
@@ -263,13 +270,13 @@ final class Recovery {
         return checkedFrom <= logStartOffset;
     }
 
-    /** After {@link #run}: corrects what was noted of the epochs by what was read behind the recovery point. */
+    /** Corrects the epoch checkpoint with the epochs found above the recovery point. Call it after {@link #run}. */
     void correct(EpochCheckpoint noted) {
         noted.truncateFrom(checkedFrom);
         epochs.forEach(noted::note);
     }
 
-    /** Durable entries stay; those of what is scanned are made anew. */
+    /** Keeps the index entries below {@code position} and removes the rest, which the scan adds again. */
     private static void prepareIndexes(Segment segment, int position) throws IOException {
         segment.indexes().truncate(position);
         try (FileCache.Handle file = segment.file()) {
@@ -285,7 +292,7 @@ final class Recovery {
         }
     }
 
-    /** What is wrong with the next batch; null when it is good or the segment ends. */
+    /** Describes the fault of the next batch; null if it is valid or the segment ends. */
     private @Nullable String nextFault(BatchSearch search, HeaderWalk walk) throws IOException {
         try {
             if (!walk.read()) return null;
@@ -300,9 +307,9 @@ final class Recovery {
     }
 
     /**
-     * The end of a process leaves at most the beginning of the batches that it wrote last: what is whole, or has
-     * batches behind it up to the end of the file, became bad in another way, and may have been acknowledged. Whole
-     * batches that do not reach the end may be what the value of an unfinished record holds.
+     * Throws unless the fault is a torn last write, which is all that a process crash can leave. A bad batch that is
+     * complete, or is followed by valid batches up to the end of the file, was damaged otherwise and may have been
+     * acknowledged. Valid batches that do not reach the end may just be the value of the torn record.
      */
     private void refuseUnlessUnfinished(
             List<Segment> segments, int index, BatchSearch search, long position, String what) throws IOException {
@@ -318,7 +325,10 @@ final class Recovery {
         return RecordBatch.magic(header, 0) == RecordBatch.MAGIC && RecordBatch.sizeInBytes(header, 0) > rest;
     }
 
-    /** Cuts the log at the fault; if that might be more than a torn tail and nothing is known, refuses. */
+    /**
+     * Truncates the log at the fault. Throws instead if the recovery point is unknown and the fault may be more than a
+     * torn tail.
+     */
     private void fault(List<Segment> segments, int index, int position, String what) throws IOException {
         Segment segment = segments.get(index);
         if (point == null && (index < segments.size() - 1 || goesOn(segment, position)))
@@ -343,7 +353,7 @@ final class Recovery {
         else segment.truncate(position);
     }
 
-    /** Whether a good batch stands anywhere behind the faulty one: then it is no torn tail. */
+    /** Whether a valid batch follows the faulty one, which rules out a torn tail. */
     private boolean goesOn(Segment segment, int position) throws IOException {
         try (FileCache.Handle file = segment.file()) {
             BatchSearch search = new BatchSearch(file.channel(), segment.size());

@@ -7,15 +7,12 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which segments have to go, by age and by size. */
+/** Decides which segments retention deletes, by age and by size. */
 final class Retention {
 
     private Retention() {}
 
-    /**
-     * The offset the log should begin with; its present start when nothing has to go. The segment that is being written
-     * goes like any other.
-     */
+    /** The new log start offset; the current one if nothing is to be deleted. The active segment can be deleted too. */
     static long newStart(LogState state, TopicSettings settings, long nowMillis, long lastStableOffset)
             throws IOException {
         long excess = excessBytes(state, settings.retentionBytes());
@@ -45,12 +42,15 @@ final class Retention {
         return recordsAre || nowMillis - writtenMillis(segment) > retentionMillis;
     }
 
-    /** No record is younger, whatever time its producer gave it; and those without a time are as old, as in Kafka. */
+    /**
+     * The file's modification time. No record counts as newer, whatever its timestamp, and records without a timestamp
+     * get this time, as in Kafka.
+     */
     private static long writtenMillis(Segment segment) throws IOException {
         return Files.getLastModifiedTime(segment.path()).toMillis();
     }
 
-    /** What could go first of a log that shares its budget with others. */
+    /** The oldest segments, as candidates for deletion under a disk budget shared with other logs. */
     static List<StoredFile> oldest(LogState state, long lastStableOffset, int atMost) throws IOException {
         List<StoredFile> files = new ArrayList<>();
         for (int i = 0; i < state.segments().length && files.size() < atMost; i++) {

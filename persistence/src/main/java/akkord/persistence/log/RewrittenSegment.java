@@ -10,12 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Neighbouring segments that become one. It is begun when there is something to change: a segment that loses nothing stays what
- * it is. Used by one thread.
+ * Rewrites a group of adjacent segments into one. The new segment is created only at the first change, so a single
+ * segment that loses nothing is left as it is. Not thread-safe.
  */
 final class RewrittenSegment {
 
-    /** So much may wait to be forced: the disk is not to be flooded at the end. */
+    /** Limits the unforced bytes, so that the final force does not flood the disk. */
     private static final long UNFORCED_BYTES_MAX = 32 << 20;
 
     private final Beginning beginning;
@@ -26,7 +26,7 @@ final class RewrittenSegment {
     private @Nullable SegmentReplacement replacement;
     private long unforced;
 
-    /** Begins to replace closed neighbours. */
+    /** Starts the replacement of adjacent closed segments. */
     @FunctionalInterface
     interface Beginning {
         SegmentReplacement of(List<Segment> former) throws IOException;
@@ -40,7 +40,7 @@ final class RewrittenSegment {
         this.out = ByteBuffer.allocate(budget.halfBuffer());
     }
 
-    /** What is to take the place of the group; null if that can stay as it is. After an exception nothing is left of it. */
+    /** Returns the group's replacement, or null if nothing changed. Deletes the replacement after an exception. */
     @Nullable
     SegmentReplacement write(Survivors survivors, LogReader log) throws IOException {
         try {
@@ -81,7 +81,8 @@ final class RewrittenSegment {
                     }
                     case CHANGED -> keepChanged(survivors.changed(), one, scan);
                     case GONE -> {
-                        // whoever reads on from within a segment must find a batch in it that leads to the next
+                        // A segment keeps its last batch, so that a read from any of its offsets leads on to the next
+                        // segment.
                         if (isLast && scan.isLast()) keepChanged(survivors.remainder(batches, scan.at()), one, scan);
                         else if (replacement == null) beginAt(one, scan.position());
                     }
@@ -104,7 +105,7 @@ final class RewrittenSegment {
                 && batch.duplicate().position(0).equals(scan.batches().slice(scan.at(), scan.size()));
     }
 
-    /** What stands before the first change is taken over as it is. */
+    /** Starts the replacement and copies the batches before the first change. */
     private void beginAt(ClosedSegment from, long position) throws IOException {
         begin();
         try (SegmentScan before = new SegmentScan(from.segment(), position, budget.halfBuffer(), budget.rate())) {

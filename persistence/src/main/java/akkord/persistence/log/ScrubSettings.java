@@ -4,11 +4,10 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * How a node's logs are read in the background to find damage: the block {@code akkord.scrub}, explained in
- * {@code reference.conf}.
+ * The settings of the background check for damage: the block {@code akkord.scrub}, explained in {@code reference.conf}.
  *
- * @param interval from the beginning of a pass to that of the next; zero: never
- * @param delay after the start of a node
+ * @param interval the time between the starts of two passes; zero disables the check
+ * @param delay the wait after the node starts
  */
 public record ScrubSettings(Duration interval, long bytesPerSecond, Duration delay) {
 

@@ -29,19 +29,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all logs of a node in the background, slowly, one after the other, to find batches that are not what was written while other
- * replicas still have them. One thread. It reads files as no one else does, past the page cache where that is possible: so it sees what
- * the disk holds, and nobody else's pages have to go.
+ * Slowly reads all logs in the background, on one thread, to find damaged batches while other replicas still have
+ * intact copies. Uses direct I/O where possible, so that it sees what the disk holds and does not evict the page cache.
  */
 final class Scrubber implements AutoCloseable {
 
-    /** Beside the logs. Losing it costs nothing but reading again. */
+    /** The progress file, beside the logs. Losing it only repeats some reading. */
     static final String FILE = "scrub-progress";
 
     private static final int READ_BYTES = 256 << 10;
     private static final long REST_MILLIS = 60_000;
 
-    /** At a log that is changed each time while it is read. */
+    /** The most attempts to read a segment of a log that changes during each read. */
     private static final int LOOKS_MAX = 20;
 
     private final Path note;
@@ -51,22 +50,21 @@ final class Scrubber implements AutoCloseable {
     private final Opener opener;
     private ScrubPass pass = ScrubPass.NONE;
 
-    /** Null until it has begun. */
+    /** Null before {@link #start}. */
     private @Nullable Work work;
 
     private boolean closed;
 
-    /** What one thread reads with, and for whom. */
+    /** The scrubber's thread and its resources. */
     private record Work(
             ScrubSettings settings, DamageListener findings, DiskRate rate, ByteBuffer buffer, Thread thread) {}
 
-    /** How a file is opened. */
     @FunctionalInterface
     interface Opener {
         FileChannel open(Path file, boolean pastThePageCache) throws IOException;
     }
 
-    /** @param logs those that are open now */
+    /** @param logs the live set of open logs */
     Scrubber(Path logsFolder, Force force, Set<PartitionLog> logs, Clock clock) {
         this(logsFolder, force, logs, clock, Scrubber::open);
     }
@@ -79,7 +77,7 @@ final class Scrubber implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Once; nothing where no pass is wanted, or this is closed. */
+    /** Starts the thread. Does nothing if scrubbing is disabled, already started or closed. */
     synchronized void start(ScrubSettings settings, DamageListener findings) {
         if (settings.interval().isZero() || work != null || closed) return;
         ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES + BatchScan.ALIGNMENT_BYTES)
@@ -108,7 +106,7 @@ final class Scrubber implements AutoCloseable {
         }
     }
 
-    /** What was damaged when the node last ran is damaged still, unless the log is another by now. */
+    /** Checks again the segments that were damaged when the node last ran; their logs may have been replaced since. */
     private void lookAgain() throws IOException {
         NavigableMap<String, PartitionLog> open = byName();
         for (Place place : pass.damaged()) {
@@ -141,7 +139,7 @@ final class Scrubber implements AutoCloseable {
         return open;
     }
 
-    /** @param once whether only the segment there is to be read, beside the pass */
+    /** @param once whether to check only the segment at {@code from}, outside the pass */
     private void scrub(Place from, @Nullable PartitionLog log, boolean once) throws IOException {
         if (log == null) return;
         long offset = Math.max(from.offset(), log.logStartOffset());
@@ -211,8 +209,8 @@ final class Scrubber implements AutoCloseable {
     }
 
     /**
-     * Whether the log was neither cut nor closed while it was read: either looks like damage. Whoever is about to do so holds the
-     * log's lock, and is waited for.
+     * Whether the log was neither truncated nor closed during the read; both look like damage. Takes the log's lock to
+     * wait for a truncation or close in progress.
      */
     private boolean isUntouchedSince(LogState state, PartitionLog log) {
         synchronized (log.lock()) {

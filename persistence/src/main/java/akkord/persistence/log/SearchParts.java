@@ -8,7 +8,7 @@ import akkord.protocol.partition.LogPart;
 import akkord.protocol.partition.Sought;
 import java.io.IOException;
 
-/** What a search through a log need not read, by the largest times of its segments and by their filters. */
+/** Finds the parts of a log that a search can skip, by the segments' largest timestamps and key filters. */
 final class SearchParts {
 
     private SearchParts() {}
@@ -28,7 +28,10 @@ final class SearchParts {
         return new LogPart(Math.max(part.from(), from), part.below(), true);
     }
 
-    /** Where a batch begins, so many bytes before {@code offset}; the segment's begin if no index knows better. */
+    /**
+     * The base offset of a batch about {@code bytes} before {@code offset}; the segment's base offset if the index has
+     * none.
+     */
     private static long before(Segment segment, int readable, long offset, int bytes) throws IOException {
         int position =
                 segment.indexes().indexedPositionAtOrBelow(segment.indexes().positionAtOrBefore(offset) - bytes);
@@ -42,7 +45,7 @@ final class SearchParts {
         return segment.baseOffset();
     }
 
-    /** About how much log lies between two offsets: within a segment as if all records were of one size. */
+    /** Estimates the bytes between two offsets, assuming that all records of a segment have the same size. */
     static long sizeBytes(LogState state, long from, long below) {
         double bytes = 0;
         for (int i = state.indexOf(from);

@@ -4,7 +4,7 @@ import akkord.protocol.config.TopicSettings;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 
-/** How old the active segment may become: its age counts from its first batch. Used by the log's owner. */
+/** Decides when the active segment is old enough to roll. Its age counts from its first batch. Owner only. */
 final class SegmentAge {
 
     private final RandomGenerator random;
@@ -12,7 +12,7 @@ final class SegmentAge {
     /** The time of the first batch; -1: not known yet. */
     private long sinceMillis = -1;
 
-    /** From 0 to 1: this share of the jitter is taken off this segment's time. */
+    /** The share of the maximum jitter, 0 to 1, by which this segment rolls early. */
     private double jitterShare;
 
     SegmentAge(RandomGenerator random) {
@@ -20,7 +20,7 @@ final class SegmentAge {
         this.jitterShare = random.nextDouble();
     }
 
-    /** Another segment is active, or the same one is shorter. */
+    /** Resets the age after a roll or a truncation. */
     void unknown() {
         sinceMillis = -1;
         jitterShare = random.nextDouble();
@@ -38,13 +38,13 @@ final class SegmentAge {
         return nowMillis - sinceMillis >= longest(settings) - jitterMillis(settings);
     }
 
-    /** Never the whole time: a segment that is old at once would never hold more than one write. */
+    /** Always less than the segment's lifetime, or the segment would roll after every write. */
     private long jitterMillis(TopicSettings settings) {
         long most = Math.min(settings.segmentJitterMillis(), longest(settings));
         return (long) (jitterShare * most);
     }
 
-    /** What must be compacted by a certain time must be in a closed segment by then. */
+    /** Only closed segments are compacted, so a compacted topic must roll within the maximum compaction lag. */
     private static long longest(TopicSettings settings) {
         return settings.cleanupPolicy().compacts()
                 ? Math.min(settings.segmentMillis(), settings.compaction().maxLagMillis())

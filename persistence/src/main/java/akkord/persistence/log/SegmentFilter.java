@@ -26,12 +26,12 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filter beside a segment, which tells what keys and times may be where, in all of it or up to some batch. It is believed only as
- * long as that batch is there: whoever cuts or replaces a segment need not think of it.
+ * The filter file beside a segment, which says where keys and timestamps may be, up to some batch. The filter is used
+ * only while that batch is still in the segment, so truncation and compaction need not invalidate it.
  */
 final class SegmentFilter {
 
-    /** A larger batch is not looked into: anything may be there. */
+    /** A larger batch is not read, and counts as possibly holding any key. */
     private static final int DECOMPRESSED_BYTES_MAX = 32 << 20;
 
     private static final int READ_BYTES = 256 << 10;
@@ -51,7 +51,10 @@ final class SegmentFilter {
         Files.deleteIfExists(unfinished(segment));
     }
 
-    /** What the filter knows of {@code offset} in a segment, {@code whole}; just that where there is none that fits. */
+    /**
+     * The part of the segment that holds {@code offset}, according to the filter; {@code whole} if there is no valid
+     * filter.
+     */
     static LogPart part(Segment segment, LogPart whole, long offset, Sought sought) {
         try (FileChannel file = FileChannel.open(path(segment), StandardOpenOption.READ)) {
             KeyFilter filter = fitting(segment, file);
@@ -61,13 +64,13 @@ final class SegmentFilter {
         } catch (NoSuchFileException notMade) {
             return whole;
         } catch (IOException unreadable) {
-            // of the segment's own faults whoever reads it is told
+            // Damage in the segment itself is reported when it is read.
             LogFiles.LOG.debug("the filter of {} is not used", segment.path(), unreadable);
             return whole;
         }
     }
 
-    /** Null if the file is damaged, or made from something else than the segment as it is now. */
+    /** Reads the filter; null if it is damaged or does not match the segment's current contents. */
     private static @Nullable KeyFilter fitting(Segment segment, FileChannel file) throws IOException {
         KeyFilter filter = KeyFilter.read(file);
         return filter != null && fits(segment, filter.stamp()) ? filter : null;
@@ -91,7 +94,7 @@ final class SegmentFilter {
         }
     }
 
-    /** How much of the segment the filter covers that is there; 0 if there is none that fits. Bytes. */
+    /** The number of the segment's bytes that its filter covers; 0 if there is no valid filter. */
     static int coveredBytes(Segment segment) throws IOException {
         try (FileChannel file = FileChannel.open(path(segment), StandardOpenOption.READ)) {
             KeyFilter filter = fitting(segment, file);
@@ -101,17 +104,17 @@ final class SegmentFilter {
         }
     }
 
-    /** Told after each {@link #READ_BYTES} or so; takes its time, or says by its exception that the work is to be given up. */
+    /** Called about every {@link #READ_BYTES}. May sleep, or throw to abandon the work. */
     interface Pause {
         void worked() throws InterruptedIOException;
     }
 
     /**
-     * Makes the filter of a segment, going on from the one that is there. What changes the segment meanwhile makes it useless, not
-     * wrong.
+     * Builds the segment's filter, extending the existing one. A concurrent change of the segment makes the filter
+     * unusable, never wrong.
      *
-     * @param end a position behind a batch, up to which it is to tell of the segment
-     * @param sectionBytes of log, for each of which the keys are kept apart: what is read to find one
+     * @param end the position, at a batch boundary, up to which the filter covers the segment
+     * @param sectionBytes the log bytes in one section, which is how much a search reads to find a key
      */
     static void make(Segment segment, int end, int sectionBytes, DiskRate rate, Pause pause) throws IOException {
         Path path = path(segment);
@@ -133,7 +136,7 @@ final class SegmentFilter {
         }
     }
 
-    /** What the present filter knows. Returns up to where that is. */
+    /** Copies the existing filter into {@code writer}. Returns the position up to which it covers the segment. */
     private static int takeOver(Segment segment, KeyFilterWriter writer) throws IOException {
         try (FileChannel file = FileChannel.open(path(segment), StandardOpenOption.READ)) {
             KeyFilter former = fitting(segment, file);
@@ -145,7 +148,7 @@ final class SegmentFilter {
         }
     }
 
-    /** Tells of all batches there; at least one. */
+    /** Adds the batches between two positions to the filter. There must be at least one. */
     private static SegmentStamp tell(
             KeyFilterWriter writer, Segment segment, int from, int end, DiskRate rate, Pause pause) throws IOException {
         try (SegmentScan scan = new SegmentScan(segment, from, end, READ_BYTES, rate)) {
@@ -172,7 +175,7 @@ final class SegmentFilter {
         }
     }
 
-    /** @param batch with a right checksum: what cannot be read was written so */
+    /** @param batch has a valid checksum, so an unreadable one was already written that way */
     private static void tell(KeyFilterWriter writer, ByteBuffer batch) throws IOException {
         try {
             BatchReader records = new BatchReader(batch, DECOMPRESSED_BYTES_MAX);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a log through whatever {@link LogState} is newest. Any thread. */
 final class SegmentReader implements LogReader {
 
-    /** Who has to walk further than this from an index entry has met an index that lost some. */
+    /** A longer walk from an index entry means that the index has lost entries. */
     private static final int WALK_BYTES_MAX = 8 << 20;
 
     private static final int MISSING_FILES_MAX = 10;
@@ -37,7 +37,7 @@ final class SegmentReader implements LogReader {
     private final LongAdder bytesRead = new LongAdder();
     private volatile EpochCheckpoint epochs;
 
-    /** Its files may be gone, or those of another log that was made in its place. */
+    /** After a close the files may be gone, or belong to a new log at the same path. */
     private volatile boolean closed;
 
     SegmentReader(Supplier<LogState> states, BatchTimes batchTimes, EpochCheckpoint epochs) {
@@ -46,14 +46,14 @@ final class SegmentReader implements LogReader {
         this.epochs = epochs;
     }
 
-    /** The log has moved to another folder: whoever still reads here goes on there. */
+    /** Redirects this reader to the log in its new folder, after a move. */
     void follow(SegmentReader moved) {
         epochs = moved.epochs;
         states = moved.states;
         closed = false;
     }
 
-    /** Whoever reads on does so as long as that goes well. */
+    /** Reads still work after this, but a failed one is neither retried nor reported as damage. */
     void close() {
         closed = true;
     }
@@ -70,7 +70,7 @@ final class SegmentReader implements LogReader {
         return bytesRead.sum();
     }
 
-    /** What looks like damage is none when the owner has cut or dropped what was being read. */
+    /** Whether the segments changed or were truncated during a read, which can look like damage. */
     private boolean isOutdated(LogState state) {
         LogState now = states.get();
         return now.segments() != state.segments() || now.logEndOffset() < state.logEndOffset();
@@ -96,7 +96,7 @@ final class SegmentReader implements LogReader {
         return states.get().logStartOffset();
     }
 
-    /** Also of an epoch later than the log's last, in which nothing was written: then the end of the last one. */
+    /** For an epoch later than the log's last one, returns the end of the last one. */
     @Override
     public LogReader.EpochEnd endOffsetForEpoch(int leaderEpoch) {
         long logEndOffset = states.get().logEndOffset();
@@ -144,7 +144,7 @@ final class SegmentReader implements LogReader {
         }
     }
 
-    /** From the beginning of a recent write on; null where the file has to be looked at. */
+    /** Builds a slice from the positions of recent writes; null if the file has to be read. */
     private static @Nullable FileSlice latest(
             LogState state, FileCache.Handle file, long offset, long below, int maxBytes) {
         RecentWrites recent = state.recent();
@@ -161,15 +161,15 @@ final class SegmentReader implements LogReader {
         return empty;
     }
 
-    /** @param above no batch that was passed on the way has this offset or a later one */
+    /** @param above all batches that the walk skipped are below this offset */
     record Found(int position, int size, long baseOffset, long lastOffset, long above) {}
 
-    /** Where batches end: the place and the offset behind them. */
+    /** The file position and the offset after a run of batches. */
     private record End(int position, long offset) {}
 
     /**
-     * The batch that holds {@code offset}, or the next one where compaction has taken that. An index that leads astray is built
-     * again, once.
+     * Finds the batch that holds {@code offset}, or the next one if compaction has removed it. Rebuilds a wrong index
+     * once.
      */
     static Found find(LogState state, int index, FileCache.Handle file, long offset) throws IOException {
         Segment segment = state.segments()[index];
@@ -212,7 +212,10 @@ final class SegmentReader implements LogReader {
                 walk.position(), "the record with offset " + offset + " should be here, but the file ends");
     }
 
-    /** No checksum covers the offset in a header: one that leaves some out must at least fit what comes behind it. */
+    /**
+     * No checksum covers the base offset, so a batch after a gap is checked against the next batch or the segment's
+     * end.
+     */
     private static void checkNext(HeaderWalk walk, long segmentEnd) throws IOException {
         long position = walk.position();
         long behind = walk.lastOffset() + 1;
@@ -261,11 +264,11 @@ final class SegmentReader implements LogReader {
         return looked(state -> times.latest(state, below));
     }
 
-    /** They are found by their markers, some of which may stand far behind {@code below}. */
+    /** Finds the transactions by their markers, which may be far above {@code below}. */
     @Override
     public List<AbortedTransaction> abortedTransactions(long from, long below) throws IOException {
         return looked(state -> {
-            // the markers are gone, maybe, of what somebody has read just before
+            // Retention may have deleted the markers for records that were just read.
             if (from < state.segments()[0].baseOffset())
                 throw new OffsetOutOfRangeException(from, state.logStartOffset(), state.logEndOffset());
             List<AbortedTransaction> found = new ArrayList<>(0);

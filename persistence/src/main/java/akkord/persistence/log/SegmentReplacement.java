@@ -22,15 +22,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Puts one compacted segment in the place of neighbours. It is written under a name of its own, beside a note that it is not
- * finished. That the note goes decides: from then on it counts, and its predecessors are only still there, until they are
- * deleted, the first one last. Wherever a crash comes, {@link #finish} can tell from the names what is left to do.
+ * Replaces adjacent segments with one compacted segment. The new segment is written under its own name, beside a note
+ * file that marks it as unfinished. Deleting the note commits the replacement; the old segments are then deleted, the
+ * first one last. After a crash at any step, {@link #finish} can tell from the file names what is left to do.
  */
 final class SegmentReplacement {
 
     static final String NOTE_SUFFIX = ".compacting";
 
-    /** The batches go last: without them the others mean nothing. */
+    /** The file of batches is deleted last, since the other files mean nothing without it. */
     private static final List<String> SUFFIXES = List.of(
             LogFiles.INDEX_SUFFIX,
             LogFiles.TIME_INDEX_SUFFIX,
@@ -38,7 +38,7 @@ final class SegmentReplacement {
             LogFiles.FILTER_SUFFIX,
             LogFiles.LOG_SUFFIX);
 
-    /** Never the same twice in a process: a thread that has not noticed yet that its log was closed harms nobody. */
+    /** Makes file names unique within the process, so that a thread that still compacts a closed log does no harm. */
     private static final AtomicLong ROUNDS = new AtomicLong();
 
     private final Path folder;
@@ -55,28 +55,31 @@ final class SegmentReplacement {
         this.note = noteOf(fresh.path());
     }
 
-    /** Notes that a segment is to take the place of {@code first} and maybe others; returns how it will be called. */
+    /**
+     * Creates the note for a segment that will replace {@code first} and possibly later ones. Returns that segment's
+     * path.
+     */
     static Path note(Force force, Path folder, Segment first) throws IOException {
         long rounds = LogFiles.rounds(first.path());
         Path fresh = LogFiles.segment(
                 folder, first.baseOffset(), ROUNDS.updateAndGet(latest -> Math.max(latest, rounds) + 1));
         FileChannel.open(noteOf(fresh), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                 .close();
-        // no loss of power may leave the segment without it
+        // A power loss must not leave the segment without its note.
         force.folder(folder);
         return fresh;
     }
 
-    /** It was noted, and could not be begun. */
+    /** Deletes the files of a replacement that has its note but could not be started. */
     static void forget(Path fresh) throws IOException {
         Files.deleteIfExists(fresh);
         Files.deleteIfExists(noteOf(fresh));
     }
 
     /**
-     * To be called only while {@link #note what was noted} is there.
+     * Call it only while the {@link #note} exists.
      *
-     * @param former closed neighbours, at least one
+     * @param former adjacent closed segments, at least one
      */
     static SegmentReplacement begin(
             FileCache files, Force force, Path fresh, List<Segment> former, int indexIntervalBytes) throws IOException {
@@ -88,12 +91,12 @@ final class SegmentReplacement {
         return LogFiles.beside(segment, NOTE_SUFFIX);
     }
 
-    /** To be written by whoever has begun this, and by nobody else. */
+    /** The new segment. Only the thread that began the replacement may write to it. */
     Segment fresh() {
         return fresh;
     }
 
-    /** All of it is written: makes it durable, and as old as what it replaces. */
+    /** Makes the complete segment durable, and gives it the latest modification time of the old ones. */
     void written() throws IOException {
         fresh.indexes().flush();
         AbortedIndex.force(new Segment[] {fresh});
@@ -107,7 +110,7 @@ final class SegmentReplacement {
         force.folder(folder);
     }
 
-    /** Whether all that it is made from is still in the log, and not written to. */
+    /** Whether all old segments are still in the log, and closed. */
     boolean fits(LogState log) {
         int first = Arrays.asList(log.segments()).indexOf(former.get(0));
         return first >= 0
@@ -117,7 +120,7 @@ final class SegmentReplacement {
                         .equals(former);
     }
 
-    /** The log with it, for good. It must {@link #fits fit}. */
+    /** Commits the replacement and returns the new state. Requires {@link #fits}. */
     LogState decide(LogState log) throws IOException {
         int first = Arrays.asList(log.segments()).indexOf(former.get(0));
         LogState compacted = log.compacted(first, former.size(), fresh);
@@ -125,24 +128,24 @@ final class SegmentReplacement {
         return compacted;
     }
 
-    /** Deletes a segment, or says that it must not be. */
+    /** Deletes a segment, or returns false if it must not be deleted. */
     @FunctionalInterface
     interface Deletion {
         boolean delete(Segment former) throws IOException;
     }
 
-    /** After the decision: the predecessors go. May be begun again after a failure. False if one of them must not be deleted. */
+    /** Deletes the old segments after the commit. May be retried after a failure. False if one must not be deleted. */
     boolean deleteFormer(Deletion deletion) throws IOException {
         force.folder(folder);
         for (int i = former.size() - 1; i > 0; i--) if (!deletion.delete(former.get(i))) return false;
         if (former.size() > 1) force.folder(folder);
         if (!deletion.delete(former.get(0))) return false;
-        // it must not be back when the log is cut and written anew behind there
+        // The old segment must not reappear after the log is truncated and written again.
         force.folder(folder);
         return true;
     }
 
-    /** Instead of the decision: all is as before. */
+    /** Aborts the replacement and deletes its files. */
     void giveUp() throws IOException {
         fresh.delete();
         force.folder(folder);
@@ -150,8 +153,8 @@ final class SegmentReplacement {
     }
 
     /**
-     * Before a log is opened: forgets what was not decided, and finishes what was. Returns the files that are there then, with
-     * one segment for each first offset.
+     * Before a log is opened, rolls back uncommitted replacements and completes committed ones. Returns the remaining
+     * files, with one segment for each base offset.
      */
     static List<Path> finish(Path folder, Force force) throws IOException {
         List<Path> files = list(folder);
@@ -215,7 +218,7 @@ final class SegmentReplacement {
         for (String suffix : SUFFIXES) Files.deleteIfExists(LogFiles.beside(segment, suffix));
     }
 
-    /** The files of batches by their first offset, the one that was compacted last at the end. */
+    /** The segment files by base offset, each list ending with the most recently compacted. */
     private static Map<Long, List<Path>> bySegment(List<Path> files) {
         return files.stream()
                 .filter(file -> LogFiles.baseOffset(file) >= 0)

@@ -11,12 +11,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * Goes through the whole batches of a closed segment in the background, at a bounded rate, and checks each: what is read here is
- * what was written. Its memory is a buffer, however large the batches are. Used by one thread.
+ * Iterates over a segment's batches at a limited rate and verifies each checksum. Uses one buffer, and maps very large
+ * batches. Not thread-safe.
  */
 final class SegmentScan implements AutoCloseable {
 
-    /** A larger batch is not brought into memory, but mapped. */
+    /** A larger batch is memory-mapped instead of read into the buffer. */
     static final int BATCH_IN_MEMORY_MAX = 16 << 20;
 
     private final Segment segment;
@@ -36,9 +36,9 @@ final class SegmentScan implements AutoCloseable {
     }
 
     /**
-     * @param from a position where a batch begins, the first to be given
-     * @param end a position behind a batch, up to which it goes
-     * @param readBytes at once
+     * @param from the position of the first batch
+     * @param end the position after the last batch
+     * @param readBytes the size of one read
      */
     SegmentScan(Segment segment, long from, long end, int readBytes, DiskRate rate) throws IOException {
         this.segment = segment;
@@ -83,7 +83,7 @@ final class SegmentScan implements AutoCloseable {
         return size;
     }
 
-    /** Where the batch stands in the file. */
+    /** The current batch's position in the file. */
     long position() {
         return position;
     }

@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Finds records by their time. The files and their indexes know more than may be found: records that were deleted, are
- * not committed yet, or have come since the question. Nothing is looked for outside of what the log holds, since nothing
- * there is no sign of damage. Any thread.
+ * Finds records by timestamp. The files and indexes also cover records that must not be found: deleted ones,
+ * uncommitted ones and those appended since the request. The search stays within the log's range, since a miss outside
+ * it is no sign of damage. Thread-safe.
  */
 final class TimeSearch {
 
@@ -29,7 +29,7 @@ final class TimeSearch {
         return first(state, timestampMillis, below, false);
     }
 
-    /** @param markersToo whether the end of a transaction counts as a record */
+    /** @param markersToo whether transaction markers count as records */
     private Optional<TimestampedOffset> first(LogState state, long timestampMillis, long below, boolean markersToo)
             throws IOException {
         for (int index = state.indexOf(state.logStartOffset()); index < state.segments().length; index++) {
@@ -90,13 +90,13 @@ final class TimeSearch {
         return batch.flip();
     }
 
-    /** The first record that has the largest timestamp below {@code below}; it may be the end of a transaction, as with Kafka. */
+    /** The first record with the largest timestamp below {@code below}. As in Kafka, it may be a transaction marker. */
     Optional<TimestampedOffset> latest(LogState state, long below) throws IOException {
         long latest = -1;
         for (int index = state.indexOf(state.logStartOffset()); index < state.segments().length; index++) {
             Segment segment = state.segments()[index];
             if (segment.baseOffset() >= below) break;
-            // only a segment that ends with a later one, and begins with the log or behind its start, counts whole
+            // A segment's own maximum applies only if the segment is closed and entirely within the range.
             boolean whole = segment.baseOffset() >= state.logStartOffset()
                     && index < state.segments().length - 1
                     && state.endOffset(index) <= below;
@@ -106,7 +106,10 @@ final class TimeSearch {
         return latest < 0 ? Optional.empty() : first(state, latest, below, true);
     }
 
-    /** Of the part of a segment that the log holds below {@code below}; -1 if it has nothing later than {@code known}. */
+    /**
+     * The largest timestamp in the segment between the log start and {@code below}; at most {@code known} if it has no
+     * later one.
+     */
     private long latestIn(LogState state, int index, long below, long known) throws IOException {
         Segment segment = state.segments()[index];
         if (segment.maxTimestamp() <= known) return -1;
@@ -130,8 +133,9 @@ final class TimeSearch {
     }
 
     /**
-     * The largest timestamp of a batch's records from {@code from} on, where that is above {@code known}. What was deleted
-     * of a batch may have been the latest of it; there is one such batch at most, so it is asked again and again.
+     * The largest timestamp of a batch's records from {@code from} on, if above {@code known}. The batch's own maximum
+     * may belong to a deleted record. Only one batch can span the log start, so a binary search over the timestamps is
+     * affordable.
      */
     private long latestOfRest(ByteBuffer batch, long from, long known, long ofWholeBatch) throws IOException {
         long latest = known;

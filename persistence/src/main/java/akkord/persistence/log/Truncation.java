@@ -13,8 +13,8 @@ final class Truncation {
     private Truncation() {}
 
     /**
-     * What is left when everything from {@code offset} on goes, with the batch that holds it; {@code offset} lies inside the log.
-     * The new end is that of the last batch left: there may have been none for some offsets behind it.
+     * The state after removing the batch that holds {@code offset} and all later ones. {@code offset} must be inside
+     * the log. The new end is that of the last remaining batch, which is lower if compaction left a gap.
      */
     static LogState at(LogState state, long offset) throws IOException {
         int index = state.indexOf(offset);
@@ -51,7 +51,7 @@ final class Truncation {
         return end;
     }
 
-    /** Takes from the files what {@code cut} has no more. */
+    /** Truncates the files to the state {@code cut}. */
     static void run(LogState state, LogState cut) throws IOException {
         for (int i = state.segments().length - 1; i >= cut.segments().length; i--) state.segments()[i].delete();
         cut.active().aborted().cutTo(cut.logEndOffset());

@@ -8,16 +8,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an index of aborted transactions says of one.
+ * An entry of the aborted-transaction index.
  *
- * @param openFrom all whose markers come later begin here or behind
+ * @param openFrom all transactions with later markers begin at or after this offset
  */
 public record AbortedEntry(long producerId, long firstOffset, long markerOffset, long openFrom) {
 
-    /** With a CRC32C behind it. */
+    /** Four longs and a CRC32C. */
     public static final int BYTES = 4 * Long.BYTES + Integer.BYTES;
 
-    /** Null if the batch is something else than the marker of an aborted transaction that has records here. */
+    /** Null unless the batch is the abort marker of a transaction that has records in this log. */
     public static @Nullable AbortedEntry of(ByteBuffer batches, int at) {
         if (!MarkerBatch.is(batches, at) || MarkerBatch.commits(batches, at)) return null;
         long firstOffset = MarkerBatch.firstOffset(batches, at);
@@ -39,7 +39,7 @@ public record AbortedEntry(long producerId, long firstOffset, long markerOffset,
         out.putInt(crc(out, from));
     }
 
-    /** Null if the bytes are not what was written. */
+    /** Null if the checksum does not match. */
     public static @Nullable AbortedEntry at(ByteBuffer in, int from) {
         int crcAt = from + BYTES - Integer.BYTES;
         if (in.getInt(crcAt) != crc(in, from)) return null;

@@ -8,8 +8,8 @@ import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
 
 /**
- * Looks at a segment file whose headers cannot be trusted: whether a batch is what its checksum says, and where
- * the next good one stands. Reads in chunks, so that a flipped length cannot ask for memory. Single-threaded.
+ * Inspects a segment file whose headers cannot be trusted: verifies checksums and finds the next valid batch. Reads in
+ * chunks, so that a corrupt length cannot cause a large allocation. Not thread-safe.
  */
 public final class BatchSearch {
 
@@ -42,7 +42,9 @@ public final class BatchSearch {
         return written == (int) crc.getValue();
     }
 
-    /** The first position behind {@code position} of a whole, valid batch of offsets in the range given; -1 if none. */
+    /**
+     * The position of the first valid batch after {@code position} with a base offset in the given range; -1 if none.
+     */
     public long next(long position, long offsetAbove, long offsetMax) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(CHUNK_BYTES);
         int overlap = RecordBatch.HEADER_BYTES - 1;
@@ -56,7 +58,7 @@ public final class BatchSearch {
         return -1;
     }
 
-    /** Where the whole, valid batches end that follow each other from {@code position} on. */
+    /** The end of the run of valid batches that starts at {@code position}. */
     public long endOfRun(long position, long offsetAbove, long offsetMax) throws IOException {
         long at = position;
         while (endPosition - at >= RecordBatch.HEADER_BYTES && isBatch(header(at), 0, at, offsetAbove, offsetMax))

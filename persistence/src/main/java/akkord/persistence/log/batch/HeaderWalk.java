@@ -26,14 +26,14 @@ public final class HeaderWalk {
     private long position;
     private int at;
 
-    /** @param endPosition nothing at or behind it belongs to the walk */
+    /** @param endPosition the exclusive end of the walk */
     public HeaderWalk(FileChannel channel, long fromPosition, long endPosition) {
         this.channel = channel;
         this.position = fromPosition;
         this.endPosition = endPosition;
     }
 
-    /** Where the batch stands that was read last. */
+    /** The position of the current batch. */
     public long position() {
         return position;
     }
@@ -51,7 +51,7 @@ public final class HeaderWalk {
         return true;
     }
 
-    /** To the batch behind the one read last. */
+    /** Moves to the next batch. */
     public void advance() {
         position += size();
     }
@@ -80,7 +80,7 @@ public final class HeaderWalk {
         return RecordBatch.crc(chunk, at);
     }
 
-    /** Tells {@code table} of the batch read last. */
+    /** Replays the current batch into {@code table}. */
     public void replay(ProducerTable table, long nowMillis) throws IOException, BadHeaderException {
         if (isControl()) load(MarkerBatch.BYTES_MAX);
         table.replay(chunk, at, nowMillis);
@@ -90,7 +90,7 @@ public final class HeaderWalk {
         return RecordBatch.isControl(chunk, at);
     }
 
-    /** The transaction that the batch read last has aborted here; null if it is something else. */
+    /** The index entry for the current batch if it is an abort marker; otherwise null. */
     @Nullable
     public AbortedEntry aborted() throws IOException, BadHeaderException {
         if (!isControl()) return null;
@@ -121,7 +121,7 @@ public final class HeaderWalk {
         if (chunkBytes < RecordBatch.HEADER_BYTES) throw bad("the file is shorter than it was");
     }
 
-    /** A header that cannot be. */
+    /** An invalid batch header. */
     public static final class BadHeaderException extends IOException {
 
         private static final long serialVersionUID = 1L;

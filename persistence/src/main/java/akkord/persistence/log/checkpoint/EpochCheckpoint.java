@@ -12,9 +12,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each leader's epoch begins in a log: {@code leader-epoch-checkpoint}. Kept in memory, and written before the
- * recovery point moves: so the file is right below that point, and what lies above is read from the batches at the next
- * start. Nobody who writes in a new epoch waits for it. Only the owner changes it; any thread may ask {@link #endOffset}.
+ * The start offset of each leader epoch in a log, stored in {@code leader-epoch-checkpoint}. Kept in memory and written
+ * before the recovery point advances, so the file is correct below that point, and recovery reads later epochs from the
+ * batches. An append in a new epoch does not wait for the file. Only the owner changes it; any thread may call {@link
+ * #endOffset}.
  */
 public final class EpochCheckpoint {
 
@@ -53,7 +54,9 @@ public final class EpochCheckpoint {
         return last == null ? -1 : last.getKey();
     }
 
-    /** Notes that the batch at {@code offset} was written in {@code epoch}; says whether that is news. */
+    /**
+     * Records that the batch at {@code offset} was written in {@code epoch}. Returns whether that starts a new epoch.
+     */
     public boolean note(int epoch, long offset) {
         if (epoch <= latestEpoch()) return false;
         starts.put(epoch, offset);
@@ -92,13 +95,13 @@ public final class EpochCheckpoint {
         if (starts.values().removeIf(start -> start >= offset)) changed = true;
     }
 
-    /** Forgets all: none of them has a record any more. */
+    /** Removes all epochs and writes the file. */
     public void clear() throws IOException {
         starts.clear();
         write();
     }
 
-    /** Epochs that end before {@code logStartOffset} go; the one that holds it begins there. */
+    /** Removes the epochs that end before {@code logStartOffset}, and moves the first epoch's start up to it. */
     public void truncateBefore(long logStartOffset) {
         while (starts.size() > 1) {
             Map.Entry<Integer, Long> second = starts.higherEntry(starts.firstKey());
@@ -112,13 +115,13 @@ public final class EpochCheckpoint {
         }
     }
 
-    /** Returns when the file on the disk has all that was noted before the call. */
+    /** Makes all earlier changes durable. */
     public void writeIfChanged() throws IOException {
         if (changed) write();
     }
 
     public void write() throws IOException {
-        // first, for the owner may note an epoch while this goes on
+        // Cleared first, since the owner may add an epoch during the write.
         changed = false;
         List<String> lines = new ArrayList<>(starts.size());
         starts.forEach((epoch, start) -> lines.add(epoch + " " + start));

@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * How far each log of a node was known to be committed, by {@code LogFiles.noteName}, in one file that is replaced whole. An older, lower one is
- * safe: so it is not forced to the disk more often than it is asked to be, and a file that is lost costs nothing but
- * that a new leader has to find out anew.
+ * The high watermarks of a folder's logs, by {@code LogFiles.noteName}, in one file that is replaced atomically. A
+ * stale, lower value is safe, so the file is written only on request. If it is lost, a new leader just has to establish
+ * the high watermark again.
  */
 public final class HighWatermarks {
 
@@ -42,7 +42,7 @@ public final class HighWatermarks {
         return read;
     }
 
-    /** 0 when nothing is known of it. */
+    /** The log's high watermark; 0 if none is stored. */
     public long of(String logName) {
         return offsets.getOrDefault(logName, 0L);
     }
@@ -52,17 +52,17 @@ public final class HighWatermarks {
         if (before == null || before != offset) changed = true;
     }
 
-    /** Of a log that is gone. */
+    /** Removes the entry of a deleted log. */
     public void remove(String logName) {
         if (offsets.remove(logName) != null) changed = true;
     }
 
-    /** Of logs that are gone. */
+    /** Removes the entries of deleted logs. */
     public void removeIf(Predicate<String> isGone) {
         if (offsets.keySet().removeIf(isGone)) changed = true;
     }
 
-    /** From here on the file is that of whoever opens the folder next. */
+    /** Stops all writes, since another process may open the folder next. */
     public synchronized void close() {
         closed = true;
     }

@@ -1,12 +1,12 @@
 package akkord.persistence.log.checkpoint;
 
 /**
- * Up to where a log is known to be on the disk.
+ * How far a log is known to be durable.
  *
  * @param logStartOffset the first offset kept
- * @param offset everything below was forced
- * @param segmentBase the segment that {@code offset} lies in, or ends
- * @param position where in that segment {@code offset} stands; or {@code FullTruncation.BEGUN}. Bytes
+ * @param offset all records below it were forced to disk
+ * @param segmentBase the base offset of the segment that holds {@code offset} or ends there
+ * @param position the byte position of {@code offset} in that segment, or {@code FullTruncation.BEGUN}
  */
 public record RecoveryPoint(long logStartOffset, long offset, long segmentBase, int position) {
 

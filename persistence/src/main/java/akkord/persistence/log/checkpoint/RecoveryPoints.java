@@ -16,10 +16,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recovery points of all logs of a node by {@link LogFiles#noteName}, in one file that is replaced whole. A log that is
- * not in it was made since it was last written, so nothing of it need be durable. When the file itself is lost or damaged
- * nothing is known of the logs that are there: each is scanned from its start, only a torn tail of a last segment is cut,
- * and the file names the partition, and no point, until the log has a new one.
+ * The recovery points of a folder's logs, by {@link LogFiles#noteName}, in one file that is replaced atomically. A log
+ * without an entry was created after the last write, so none of it need be durable. If the file is lost or damaged, the
+ * points of the existing logs are unknown: each log is scanned from its start, only a torn tail of its last segment may
+ * be truncated, and the file lists the partition without a point until it has a new one.
  */
 public final class RecoveryPoints {
 
@@ -28,7 +28,7 @@ public final class RecoveryPoints {
     private final Path file;
     private final Force force;
     private final Map<String, RecoveryPoint> points = new ConcurrentHashMap<>();
-    /** Partitions of whose logs nothing is known. */
+    /** The partitions whose recovery points were lost. */
     private final Set<String> unknown = ConcurrentHashMap.newKeySet();
 
     private boolean changed;
@@ -63,7 +63,7 @@ public final class RecoveryPoints {
 
     private void parse(String line) {
         String[] fields = line.split(" ");
-        // without the topic's id it might be of a former topic of that name
+        // An entry without a topic id may belong to an earlier topic with that name.
         if (!fields[0].contains(LogFiles.NOTE_SEPARATOR)) unknown.add(fields[0]);
         else
             points.put(
@@ -79,7 +79,7 @@ public final class RecoveryPoints {
         return points.containsKey(logName);
     }
 
-    /** Null when nothing is known of that log. */
+    /** The log's recovery point; null if it was lost. */
     @Nullable
     public RecoveryPoint of(String logName) {
         RecoveryPoint point = points.get(logName);
@@ -88,8 +88,8 @@ public final class RecoveryPoints {
     }
 
     /**
-     * The same, of a log that is about to be opened. A checkpoint names a log here before it notes epochs in its folder: one
-     * that has such notes and is not named is not new, but has lost its point.
+     * Like {@link #of}, for a log that is about to be opened. A checkpoint adds the log here before it writes the log's
+     * epoch file, so a log with an epoch file but no entry is not new: it has lost its recovery point.
      */
     public synchronized @Nullable RecoveryPoint opening(String logName, Path folder) {
         RecoveryPoint point = of(logName);
@@ -109,7 +109,7 @@ public final class RecoveryPoints {
         if (unknown.remove(LogFiles.partitionOf(logName)) || !point.equals(former)) changed = true;
     }
 
-    /** Before a log is cut to {@code end}: returns when the file names nothing behind it. */
+    /** Durably lowers the recovery point, before the log is truncated to {@code end}. */
     public void lowerTo(String logName, RecoveryPoint end) throws IOException {
         RecoveryPoint point = of(logName);
         if (point == null || point.offset() <= end.offset()) return;
@@ -118,32 +118,34 @@ public final class RecoveryPoints {
         write();
     }
 
-    /** Written down by whoever writes next: a start inside a segment may be forgotten by a crash. */
+    /** Stored by the next {@link #write}, so a crash may lose a log start that is inside a segment. */
     public synchronized void moveStart(String logName, long start) {
         RecoveryPoint point = points.get(logName);
         if (point != null) put(logName, point.withStart(start));
     }
 
-    /** Of a log that is gone. */
+    /** Removes the entry of a deleted log. */
     public synchronized void remove(String logName) {
         boolean noted = points.remove(logName) != null;
         newNames.remove(logName);
         if (unknown.remove(LogFiles.partitionOf(logName)) || noted) changed = true;
     }
 
-    /** Of logs that are gone. */
+    /** Removes the entries of deleted logs. */
     public synchronized void removeIf(Predicate<String> isGone) {
         boolean noted = points.keySet().removeIf(isGone);
         newNames.removeIf(isGone);
         if (unknown.removeIf(partition -> isGone.test(partition + LogFiles.NOTE_SEPARATOR)) || noted) changed = true;
     }
 
-    /** Returns when the file has a line for this log; it gets one for every other, too, that was opened before the call. */
+    /**
+     * Writes the file if it has no entry for this log yet. The write also covers all other logs opened before the call.
+     */
     public synchronized void writeName(String logName) throws IOException {
         if (newNames.contains(logName)) write();
     }
 
-    /** From here on the file is that of whoever opens the folder next. */
+    /** Stops all writes, since another process may open the folder next. */
     public synchronized void close() {
         closed = true;
     }

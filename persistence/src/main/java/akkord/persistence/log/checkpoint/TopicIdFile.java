@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code partition.metadata}: whose records a folder holds, so that a topic made anew never takes them for its own. */
+/**
+ * The file {@code partition.metadata}, which holds a log's topic id, so that a recreated topic never adopts old
+ * records.
+ */
 public final class TopicIdFile {
 
     static final String FILE = "partition.metadata";
@@ -18,10 +21,10 @@ public final class TopicIdFile {
     private TopicIdFile() {}
 
     /**
-     * Notes the topic in a folder that has no note yet. Answers the id of the topic whose records are there, which
-     * may be another one.
+     * Writes the topic id if the folder has none yet. Returns the folder's topic id, which may differ from {@code
+     * topicId}.
      *
-     * @throws DamagedLogException the note cannot be read
+     * @throws DamagedLogException the file cannot be read
      */
     public static TopicId readOrWrite(Path folder, TopicId topicId, Force force) throws IOException {
         Path file = folder.resolve(FILE);
@@ -41,7 +44,7 @@ public final class TopicIdFile {
         return found;
     }
 
-    /** Null when the folder does not say it. */
+    /** Null if the file is missing or damaged. */
     public static @Nullable TopicId read(Path folder) throws IOException {
         return parse(CheckedText.read(folder.resolve(FILE)).lines());
     }

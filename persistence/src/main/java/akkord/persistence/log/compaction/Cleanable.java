@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Which part of a log can be compacted now, and whether that is worth the work: the rules of Kafka.
+ * The part of a log that can be compacted now, and whether that is worth the work, by Kafka's rules.
  *
- * @param from below it the log was compacted before
+ * @param from the log is already compacted below this offset
  * @param below the end of the last segment that may be compacted; {@code from} if there is none
- * @param dirtyBytes in between
- * @param cleanBytes before
- * @param overdue whether a record there is older than `max.compaction.lag.ms` allows
+ * @param dirtyBytes the size between {@code from} and {@code below}
+ * @param cleanBytes the size below {@code from}
+ * @param overdue whether a dirty record is older than {@code max.compaction.lag.ms}
  */
 public record Cleanable(long from, long below, long dirtyBytes, long cleanBytes, boolean overdue) {
 
@@ -20,7 +20,7 @@ public record Cleanable(long from, long below, long dirtyBytes, long cleanBytes,
 
         long baseOffset();
 
-        /** Behind its last record. */
+        /** The offset after the segment's last record. */
         long endOffset();
 
         int bytes();
@@ -33,9 +33,9 @@ public record Cleanable(long from, long below, long dirtyBytes, long cleanBytes,
     }
 
     /**
-     * @param closed from the log's start on
-     * @param cleanBelow how far an earlier pass has come
-     * @param lastStableOffset whether what lies at or above it stays is not decided yet
+     * @param closed the closed segments, from the log start on
+     * @param cleanBelow the offset that earlier passes have reached
+     * @param lastStableOffset records at or above it may still be aborted or truncated
      */
     public static Cleanable of(
             List<? extends Closed> closed,
@@ -78,7 +78,7 @@ public record Cleanable(long from, long below, long dirtyBytes, long cleanBytes,
         return new Cleanable(from, offset, dirtyBytes, cleanBytes, overdue);
     }
 
-    /** Of what could be compacted, the share that was not. */
+    /** The share of the cleanable bytes that has not been compacted yet. */
     public double dirtyRatio() {
         return dirtyBytes == 0 ? 0 : (double) dirtyBytes / (dirtyBytes + cleanBytes);
     }

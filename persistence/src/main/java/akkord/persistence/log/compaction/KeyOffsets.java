@@ -5,19 +5,18 @@ import net.jpountz.xxhash.XXHash64;
 import net.jpountz.xxhash.XXHashFactory;
 
 /**
- * The latest offset of each key in a stretch of a log, in a fixed amount of memory: 16 bytes a key, whatever its length. Of a
- * key 88 bits of a hash are kept, with seeds of this table's own: that two of ten million keys are taken for one is less likely
- * than one in a trillion, and never happens twice. Used by one thread.
+ * The latest offset of each key in a range of a log, in fixed memory: 16 bytes per key, whatever its length. Keys are
+ * identified by 88 bits of a hash with random seeds per table, so the chance of a collision among ten million keys is
+ * below one in a trillion, and the same collision does not recur. Not thread-safe.
  */
 public final class KeyOffsets {
 
-    /** So many bytes a key takes. */
     static final int ENTRY_BYTES = 2 * Long.BYTES;
 
     private static final int OFFSET_BITS = 40;
     private static final long OFFSET_MASK = (1L << OFFSET_BITS) - 1;
 
-    /** Entries in one piece of the table: small enough for any heap, however full. */
+    /** Entries per page of the table. Small pages can be allocated even in a nearly full heap. */
     private static final int PAGE_ENTRIES = 1 << 13;
 
     private static final XXHash64 HASH = XXHashFactory.fastestJavaInstance().hash64();
@@ -31,10 +30,10 @@ public final class KeyOffsets {
     private int keys;
 
     /**
-     * @param bytesMax of memory
-     * @param load how full the table may become, above 0, below 1
-     * @param firstOffset none below it will be put in
-     * @param keysExpected at most so many; fewer take less memory
+     * @param bytesMax the memory limit
+     * @param load the maximum load factor, between 0 and 1
+     * @param firstOffset the lowest offset that will be added
+     * @param keysExpected an upper bound on the keys; a lower one saves memory
      */
     public KeyOffsets(long bytesMax, double load, long firstOffset, long keysExpected, RandomGenerator random) {
         double share = Math.min(Math.max(load, 0.05), 0.95);
@@ -47,7 +46,7 @@ public final class KeyOffsets {
         this.secondSeed = random.nextLong();
     }
 
-    /** Notes that the key has a record at {@code offset}, later than all so far; false if there is no room for one more key. */
+    /** Records {@code offset} as the key's latest. Returns false if the table is full. */
     public boolean put(byte[] bytes, int at, int length, long offset) {
         long relative = offset - firstOffset + 1;
         if (relative > OFFSET_MASK) return false;
@@ -71,7 +70,7 @@ public final class KeyOffsets {
         }
     }
 
-    /** Of the key's latest record, as far as it was put in; -1: there is none. */
+    /** The latest offset recorded for the key; -1 if there is none. */
     public long latest(byte[] bytes, int at, int length) {
         if (keys == 0) return -1;
         long hash = HASH.hash(bytes, at, length, firstSeed);

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * What the log must still be able to tell of its producers when all it has is its batches: by which ones a repeat is known
- * again, and in which epoch each goes on. Any thread.
+ * The batches and markers that compaction must keep so that producer state can be rebuilt from the log alone: those
+ * that detect a producer's retries and give its current epoch. Thread-safe.
  */
 public final class Producers {
 
-    /** The base offsets of their last batches, sorted. */
+    /** The base offsets of the producers' last batches, sorted. */
     private final long[] batches;
 
-    /** The latest transaction of which each is known to have ended, by its number. */
+    /** The number of each producer's last ended transaction, by producer id. */
     private final Map<Long, Integer> ended = new HashMap<>();
 
     public Producers(List<ProducerEntry> known) {
@@ -30,12 +30,12 @@ public final class Producers {
         for (ProducerEntry one : known) ended.put(one.producerId(), one.coordinatorEpoch());
     }
 
-    /** Whether the batch's header stays, though none of its records does. */
+    /** Whether the batch's header must stay even if all its records are removed. */
     boolean need(long baseOffset) {
         return Arrays.binarySearch(batches, baseOffset) >= 0;
     }
 
-    /** Whether the marker is the last that a producer, who may go on, has in the log. */
+    /** Whether this is the last marker of a producer that the log still knows. */
     boolean needMarker(long producerId, int transaction) {
         Integer latest = ended.get(producerId);
         return latest != null && !TransactionNumber.isAfter(latest, transaction);

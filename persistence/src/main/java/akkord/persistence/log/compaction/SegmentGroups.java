@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts neighbouring segments together, so that a log that is compacted again and again does not fall into crumbs. */
+/** Groups adjacent segments for merging, so that repeated compaction does not leave many tiny segments. */
 public final class SegmentGroups {
 
     private SegmentGroups() {}
 
     /**
-     * Neighbours that fit into one segment. Where one is too large by itself it stays alone.
+     * Returns groups of adjacent segments that fit into one. An oversized segment forms its own group.
      *
-     * @param bytesMax of a segment
-     * @param spanMillisMax between the first record of one and its latest: a segment goes by age when the latest is old enough, and
-     *     one that took in new records again and again would never go
+     * @param bytesMax the maximum size of a segment
+     * @param spanMillisMax the maximum time between a group's first and latest record. Retention goes by the latest
+     *     record, so a segment that keeps absorbing newer ones would never be deleted
      */
     public static <S extends Cleanable.Closed> List<List<S>> of(List<S> segments, int bytesMax, long spanMillisMax)
             throws IOException {
@@ -39,7 +39,7 @@ public final class SegmentGroups {
 
     private static long spanMillis(Cleanable.Closed first, Cleanable.Closed last) throws IOException {
         long from = first.firstMillis();
-        // without a record that has a time it is as old as its neighbours
+        // A segment without timestamps counts as being as old as its neighbours.
         return from < 0 ? 0 : last.latestMillis() - from;
     }
 }

@@ -25,7 +25,11 @@ public final class CheckedText {
         LogFiles.replace(file, text.toString(), force);
     }
 
-    /** What {@link #read} found. @param lines null when the file is not there or is damaged */
+    /**
+     * The result of {@link #read}.
+     *
+     * @param lines null if the file is missing or damaged
+     */
     public record Content(boolean present, @Nullable List<String> lines) {}
 
     public static Content read(Path file) throws IOException {

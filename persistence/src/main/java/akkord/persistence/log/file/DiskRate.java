@@ -6,13 +6,13 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds how many bytes a second work in the background reads and writes, so that producers and consumers do not notice it.
- * Who is about to move some tells first, and is held back as long as what was moved before is more than the rate allows. Who
- * shares one shares its rate. Any thread.
+ * Limits the bytes per second of background disk work, so that it does not slow down producers and consumers. A caller
+ * takes its bytes before the I/O, and blocks while earlier I/O exceeds the rate. All users of an instance share its
+ * rate. Thread-safe.
  */
 public final class DiskRate implements AutoCloseable {
 
-    /** So long a change of the rate, or the end, may go unnoticed. */
+    /** The longest sleep, which bounds the delay in noticing a new rate or a close. */
     private static final long PAUSE_NANOS_MAX = 100_000_000;
 
     private static final double NANOS_PER_SECOND = 1e9;
@@ -27,12 +27,14 @@ public final class DiskRate implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final Pause pause;
     private long lookedAtNanos;
-    /** Bytes moved that the time since then has not made up for yet. */
+    /** The bytes taken that the elapsed time has not paid off yet. */
     private double debt;
 
     private volatile boolean closed;
 
-    /** @param bytesPerSecond asked each time, so that a change takes effect at once; 0: nobody goes on until it changes */
+    /**
+     * @param bytesPerSecond read on each use, so that a change takes effect at once; 0 blocks callers until it changes
+     */
     public DiskRate(DoubleSupplier bytesPerSecond, LongSupplier nanoClock, Pause pause) {
         this.bytesPerSecond = bytesPerSecond;
         this.nanoClock = nanoClock;
@@ -40,15 +42,15 @@ public final class DiskRate implements AutoCloseable {
         this.lookedAtNanos = nanoClock.getAsLong();
     }
 
-    /** By the clock and the sleep of this machine. */
+    /** Uses the system's clock and sleep. */
     public static DiskRate of(DoubleSupplier bytesPerSecond) {
         return new DiskRate(bytesPerSecond, System::nanoTime, TimeUnit.NANOSECONDS::sleep);
     }
 
     /**
-     * Returns when {@code bytes} may be read or written. Take them in parts of some hundred kilobytes.
+     * Blocks until {@code bytes} may be read or written. Take a few hundred kilobytes at a time.
      *
-     * @throws InterruptedIOException this was closed, or the thread interrupted: the work is to be given up
+     * @throws InterruptedIOException the limiter was closed or the thread interrupted; abandon the work
      */
     public void take(long bytes) throws InterruptedIOException {
         try {
@@ -60,7 +62,7 @@ public final class DiskRate implements AutoCloseable {
         }
     }
 
-    /** 0 if the bytes are taken; else how long nobody may take any. */
+    /** Takes the bytes and returns 0, or returns the nanoseconds to wait. */
     private synchronized long taken(long bytes) throws InterruptedIOException {
         if (closed) throw new InterruptedIOException("work in the background has ended");
         double rate = bytesPerSecond.getAsDouble();
@@ -76,7 +78,10 @@ public final class DiskRate implements AutoCloseable {
         return closed;
     }
 
-    /** Who waits, or comes later, is told to give up. Not by interrupting, which would close files that others use. */
+    /**
+     * Fails current and later calls of {@link #take}. Interrupts no thread, since that would close shared file
+     * channels.
+     */
     @Override
     public void close() {
         closed = true;

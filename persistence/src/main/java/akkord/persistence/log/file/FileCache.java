@@ -9,10 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The open files of all logs of a node, bounded: the least recently used file that nobody holds is closed when
- * there are too many. A file in use stays open, whatever the bound, until its last holder lets go; so does one
- * that was deleted in the meantime. Any thread; the lock is held for a look-up, once a read or write of many
- * kilobytes, and never across I/O other than opening and closing.
+ * A bounded cache of open log files. Above the limit, the least recently used idle file is closed. A file in use stays
+ * open until its last handle is closed, even above the limit or after deletion. Thread-safe; the lock is held for one
+ * lookup per read or write, and for no I/O other than opening and closing.
  */
 public final class FileCache implements AutoCloseable {
 
@@ -68,7 +67,10 @@ public final class FileCache implements AutoCloseable {
         }
     }
 
-    /** The file goes away or is replaced: holders keep what they have, the next to come opens anew. */
+    /**
+     * Call when the file is deleted or replaced. Existing handles stay valid; the next {@link #acquire} opens the file
+     * again.
+     */
     public void forget(Path file) {
         synchronized (this) {
             Entry entry = entries.remove(file);

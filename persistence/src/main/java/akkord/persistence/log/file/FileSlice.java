@@ -20,7 +20,7 @@ public record FileSlice(
 
     public static final FileSlice EMPTY = new FileSlice(null, 0, 0, -1, 0, false);
 
-    /** There is more, but no room for a whole batch of it. */
+    /** An empty slice for a read whose size limit is smaller than the next batch. */
     public static final FileSlice NO_ROOM = new FileSlice(null, 0, 0, -1, 0, true);
 
     @Override

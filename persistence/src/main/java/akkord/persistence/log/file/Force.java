@@ -6,13 +6,16 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Makes bytes and names durable. Nothing else does, so that a test can count, order, fail and undo it. Any thread. */
+/**
+ * Makes file contents and directory entries durable (fsync). All forcing goes through it, so that tests can count,
+ * order, fail and undo it. Thread-safe.
+ */
 public interface Force {
 
-    /** Returns when every byte of the file at {@code path} is on the disk; its name need not be. */
+    /** Forces the file's contents to disk, but not its directory entry. */
     void file(Path path, FileChannel channel) throws IOException;
 
-    /** Returns when the names in {@code folder} are on the disk. */
+    /** Forces the folder's directory entries to disk. */
     void folder(Path folder) throws IOException;
 
     /** The real one. */

@@ -3,7 +3,7 @@ package akkord.persistence.log.file;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The owner cut an index while it was read: whoever reads looks again, and finds it shorter. */
+/** The log's owner truncated an index during a read. The reader should retry. */
 public final class IndexCutException extends IOException {
 
     private static final long serialVersionUID = 1L;

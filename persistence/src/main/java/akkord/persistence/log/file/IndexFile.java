@@ -25,7 +25,10 @@ public final class IndexFile {
     private final int entryBytes;
     private volatile State state;
 
-    /** @param fileEntries entries in the file, -1 when nobody has looked yet @param tail none when empty */
+    /**
+     * @param fileEntries the number of entries in the file; -1 until its size has been read
+     * @param tail the buffered entries; null if there are none
+     */
     private record State(int fileEntries, @Nullable ByteBuffer tail, int tailEntries) {
         public int entries() {
             return fileEntries + tailEntries;
@@ -69,7 +72,10 @@ public final class IndexFile {
         return entry.flip();
     }
 
-    /** The last entry that {@code isBefore} holds for, as it does for all before that one; null if for none. */
+    /**
+     * The last entry that matches {@code isBefore}, by binary search; null if none does. The matching entries must be a
+     * prefix.
+     */
     @Nullable
     public ByteBuffer last(Predicate<ByteBuffer> isBefore) throws IOException {
         int low = 0;

@@ -28,16 +28,16 @@ public final class LogFiles {
     public static final String ABORTED_SUFFIX = ".txnindex";
     public static final String FILTER_SUFFIX = ".filter";
     public static final String SNAPSHOT_SUFFIX = ".snapshot";
-    /** No topic's name holds it. */
+    /** Cannot occur in a topic name. */
     public static final String NOTE_SEPARATOR = "@";
 
-    /** Of the partition's name; the end tells more than the beginning. */
+    /** The most characters kept of a partition's name. The end is kept, since it is more distinctive. */
     private static final int ASIDE_CHARS_MAX = 150;
 
     /** Ends with the partition's number, as no other folder beside it does. */
     private static final Pattern PARTITION_FOLDER = Pattern.compile(".+-\\d{1,9}");
 
-    /** The offset, and of a compacted segment a number that grows each time. */
+    /** The base offset and, for a compacted segment, a number that grows with each compaction. */
     private static final Pattern STEM = Pattern.compile("(\\d{20})(?:\\.[1-9]\\d{0,17})?");
 
     private static final Pattern COMPACTED = Pattern.compile("\\d{20}\\.([1-9]\\d{0,17})\\.[a-z]+");
@@ -45,8 +45,8 @@ public final class LogFiles {
     private LogFiles() {}
 
     /**
-     * Under which small files of the node note something of a log: with the topic's id, so that nothing that was noted
-     * of a former topic is taken for one made later under its name.
+     * A log's key in the checkpoint files. It includes the topic id, so that a recreated topic does not inherit the
+     * entries of its predecessor.
      */
     public static String noteName(TopicPartition partition, TopicId topicId) {
         return partition + NOTE_SEPARATOR + topicId;
@@ -62,8 +62,8 @@ public final class LogFiles {
     }
 
     /**
-     * What the folder of a log is called that makes room for another: beside the folders of partitions, which all end with a
-     * number, and short however long the topic's name is.
+     * The folder name for a log that is set aside. It cannot collide with partition folders, which end with a number,
+     * and it is short even for a long topic name.
      */
     public static String aside(String noteName, String suffix) {
         String partition = partitionOf(noteName);
@@ -85,7 +85,7 @@ public final class LogFiles {
         return file(folder, baseOffset, rounds == 0 ? LOG_SUFFIX : "." + rounds + LOG_SUFFIX);
     }
 
-    /** Of the segment that {@code file} belongs to, as {@link #segment} has it. */
+    /** The compaction number in the name of a segment's file; see {@link #segment}. */
     public static long rounds(Path file) {
         Matcher name = COMPACTED.matcher(file.getFileName().toString());
         return name.matches() ? Long.parseLong(name.group(1)) : 0;
@@ -128,7 +128,7 @@ public final class LogFiles {
         force.folder(parent(file));
     }
 
-    /** Of the partitions whose logs are here. */
+    /** The names of the partition folders in {@code logsFolder}. */
     public static List<String> partitionFolders(Path logsFolder) throws IOException {
         return folders(logsFolder, PARTITION_FOLDER);
     }

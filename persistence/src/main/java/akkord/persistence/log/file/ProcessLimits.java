@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 
-/** What the whole process may have too little of: failures that say nothing of a disk, or of what is on it. */
+/** Recognizes failures caused by process-wide limits, which say nothing about a disk or its data. */
 public final class ProcessLimits {
 
-    /** The JDK has no exceptions of its own for these, only the system's words. */
+    /** The JDK has no exception types for these, so the operating system's messages are matched. */
     private static final List<String> WORDS = List.of("too many open files", "cannot allocate memory");
 
     private ProcessLimits() {}

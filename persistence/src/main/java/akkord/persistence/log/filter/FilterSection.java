@@ -3,15 +3,15 @@ package akkord.persistence.log.filter;
 import java.nio.ByteBuffer;
 
 /**
- * Some megabytes of a segment, with a filter of their own, so that a key is found without all of the segment being read.
+ * A few megabytes of a segment with their own filter, so that a key can be found without reading the whole segment.
  *
- * @param below the offset behind its last one; it begins where the one before ends
- * @param earliestMillis of its records' timestamps
- * @param latestMillis of the same
- * @param position where its filter stands
- * @param length of that in bytes; 0: no record has a key
- * @param crc of the same
- * @param isKnown whether all records could be read; of others nobody can tell
+ * @param below the offset after the section's last record; it begins where the previous section ends
+ * @param earliestMillis the smallest timestamp of its records
+ * @param latestMillis the largest timestamp of its records
+ * @param position the position of its filter in the file
+ * @param length the filter's size in bytes; 0 if no record has a key
+ * @param crc the filter's checksum
+ * @param isKnown whether all records could be read; if not, the section may hold anything
  */
 record FilterSection(
         long below, long earliestMillis, long latestMillis, int position, int length, int crc, boolean isKnown) {
