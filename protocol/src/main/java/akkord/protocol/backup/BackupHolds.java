@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What backups hold back on this node: the ends of transactions, so that none is half in a backup, and compaction, which would remove
- * a key's record for one that is too new for the backup. Every hold expires, so a backup that dies leaves nothing behind. Any thread.
+ * The holds that backups place on this node. They delay the ends of transactions, so that no backup has half of one,
+ * and compaction, which would remove a key's record in favour of one too new for the backup. Every hold expires, so a
+ * backup that dies leaves nothing behind. Thread-safe.
  */
 public final class BackupHolds implements Extension {
 
@@ -31,10 +32,10 @@ public final class BackupHolds implements Extension {
         }
     };
 
-    /** Requests to end a transaction that have left this node. */
+    /** Counts the requests to end a transaction that this node has sent. */
     public record Ends(long sent, long unanswered) {}
 
-    /** @param transactions completes when they may end again */
+    /** @param transactions completes when transactions may end again */
     private record Hold(CompletableFuture<Boolean> transactions, long compactionUntilMillis) {}
 
     private final Config bounds;

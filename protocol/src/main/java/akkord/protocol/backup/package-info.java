@@ -1,4 +1,4 @@
-/** What a node holds back while a backup is taken. Knows nothing of doors or logs. */
+/** The holds that delay a node's transaction ends and compaction during a backup. Knows nothing of doors or logs. */
 @NullMarked
 package akkord.protocol.backup;
 

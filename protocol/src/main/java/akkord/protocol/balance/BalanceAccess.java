@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /** A way to ask the balancer on the controller's node. */
 public interface BalanceAccess {
-    /** Of a node that is wired without one. */
+    /** For a node without a balancer. */
     BalanceAccess NONE = question -> CompletableFuture.failedFuture(
             new RefusedException(ErrorCode.UNSUPPORTED_VERSION, "this node has no balancer"));
 

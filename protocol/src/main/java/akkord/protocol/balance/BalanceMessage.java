@@ -5,7 +5,7 @@ import akkord.protocol.controller.ControllerMessage;
 import akkord.protocol.domain.TopicId;
 import java.util.List;
 
-/** Between the balancers of the nodes: the one on the controller's node plans, all tell it what they carry. */
+/** The messages between the nodes' balancers. The one on the controller's node plans; all report their loads to it. */
 public sealed interface BalanceMessage extends ControllerMessage {
     /** Answered by one or more {@link Loads}. */
     record ReportLoads(ActorRef<BalanceMessage> replyTo) implements BalanceMessage {}
@@ -13,15 +13,15 @@ public sealed interface BalanceMessage extends ControllerMessage {
     /**
      * The replicas that a node leads or is copying, in parts that fit a message.
      *
-     * @param capacityBytes what its logs take, and what is free on their disks
-     * @param last whether no part follows
+     * @param capacityBytes the size of the node's logs plus the free space on their disks
+     * @param last whether this is the last part
      */
     record Loads(int node, long capacityBytes, List<ReplicaLoad> replicas, boolean last) implements BalanceMessage {}
 
     /**
-     * @param bytes of its log
-     * @param read by consumers and followers
-     * @param millis in which {@code written} and {@code read} bytes were counted; 0: they say nothing
+     * @param bytes the size of the replica's log
+     * @param read the bytes read by consumers and followers
+     * @param millis the period in which {@code written} and {@code read} were counted; 0 if they are unknown
      */
     record ReplicaLoad(
             TopicId topic,
@@ -34,9 +34,9 @@ public sealed interface BalanceMessage extends ControllerMessage {
             long millis) {}
 
     /**
-     * Changes nothing.
+     * Requests the balance status without changing anything.
      *
-     * @param drained the plan as if these nodes were drained, too
+     * @param drained nodes that the plan should also treat as drained
      */
     record DescribeBalance(List<Integer> drained, ActorRef<BalanceStatus> replyTo) implements BalanceMessage {}
 

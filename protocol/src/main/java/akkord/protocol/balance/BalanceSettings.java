@@ -31,7 +31,7 @@ public record BalanceSettings(
     public static final String DRAINED = "balance.drained.nodes";
     public static final String RATE = "balance.throttled.rate";
 
-    /** Those of a node's file, under what was set for all nodes. */
+    /** Reads the node's file, overridden by the dynamic settings for all nodes. */
     public static BalanceSettings of(BrokerSettings file, Map<Integer, Map<String, String>> nodeConfig) {
         Map<String, String> ofAll = nodeConfig.get(LiveSettings.ALL_NODES);
         BrokerSettings now = ofAll == null ? file : file.with(ofAll);
@@ -55,7 +55,7 @@ public record BalanceSettings(
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Changes one of them for the cluster. */
+    /** Builds the change of one balance setting for the whole cluster. */
     public static List<ConfigChange> change(String name, ConfigOp.Kind kind, Object value) {
         return List.of(new ConfigChange(
                 null, LiveSettings.ALL_NODES, false, List.of(new ConfigOp(name, kind, value.toString()))));

@@ -5,14 +5,14 @@ import akkord.protocol.domain.TopicPartition;
 import java.util.List;
 
 /**
- * The spread, and the plan.
+ * The distribution of load over the nodes, and the balancer's plan.
  *
- * @param waitsFor why the nodes are not being evened out now, in a sentence; or empty
- * @param moves the first of them, those under way before the others
- * @param complete false: more moves follow than were counted
- * @param bytes left to copy
- * @param millis how long that takes at least
- * @param obstacles what should move and cannot, a sentence each
+ * @param waitsFor why the nodes are not being balanced now; or empty
+ * @param moves the first moves, running ones first
+ * @param complete false if more moves follow than were counted
+ * @param bytes the bytes left to copy
+ * @param millis the minimum time for copying them
+ * @param obstacles one message for each move that is needed but impossible
  */
 public record BalanceStatus(
         boolean paused,

@@ -32,12 +32,12 @@ public final class ReplicationQuota {
         this.bytesPerSecond = set == null ? ofFile : Long.parseLong(set.trim());
     }
 
-    /** @param ofFile the rate in the node's file */
+    /** @param ofFile the rate in the node's configuration file */
     public static ReplicationQuota ofLeader(MetadataImage image, int node, long ofFile) {
         return new ReplicationQuota("leader", image, node, ofFile);
     }
 
-    /** @param ofFile the rate in the node's file */
+    /** @param ofFile the rate in the node's configuration file */
     public static ReplicationQuota ofFollower(MetadataImage image, int node, long ofFile) {
         return new ReplicationQuota("follower", image, node, ofFile);
     }
@@ -56,7 +56,10 @@ public final class ReplicationQuota {
         return bytesPerSecond;
     }
 
-    /** Whether what goes to {@code follower} counts. Never while it is in sync: producers would wait for it. */
+    /**
+     * Whether replication to {@code follower} is throttled. An in-sync follower never is, since producers would wait
+     * for it.
+     */
     public boolean throttles(TopicPartition partition, int follower) {
         if (bytesPerSecond == Long.MAX_VALUE) return false;
         PartitionImage known = image.partition(partition).orElse(null);

@@ -16,7 +16,7 @@ public final class BatchCheck {
         return RecordBatch.isCrcValid(buffer, at) ? null : BatchFault.CRC;
     }
 
-    /** The same for what the header alone tells: neither the records nor the checksum are looked at. */
+    /** Checks only the header, not the records or the checksum. */
     public static @Nullable BatchFault headerFault(ByteBuffer buffer, int at, int limit) {
         if (limit - at < RecordBatch.HEADER_BYTES) return BatchFault.TRUNCATED;
         int length = RecordBatch.sizeInBytes(buffer, at);
@@ -24,7 +24,7 @@ public final class BatchCheck {
         if (RecordBatch.magic(buffer, at) != RecordBatch.MAGIC) return BatchFault.MAGIC;
         int count = RecordBatch.recordCount(buffer, at);
         int delta = RecordBatch.lastOffsetDelta(buffer, at);
-        // A compacted batch keeps its offsets with fewer records in it, so fewer is fine here; a door asks for more.
+        // A compacted batch has fewer records than offsets, so that is allowed here. The doors check more strictly.
         if (delta < 0 || count < 0 || count > (long) delta + 1) return BatchFault.RECORD_COUNT;
         return null;
     }

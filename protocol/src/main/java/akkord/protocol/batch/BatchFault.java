@@ -1,6 +1,6 @@
 package akkord.protocol.batch;
 
-/** What is wrong with the bytes of a batch. */
+/** The ways in which a batch's bytes can be invalid. */
 public enum BatchFault {
     /** Fewer bytes than the header needs, or than the header promises. */
     TRUNCATED("it is cut short"),

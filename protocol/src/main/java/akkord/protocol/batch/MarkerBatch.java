@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The batch that ends a transaction in a partition: one control record with the key and the value of Kafka's end marker. A
- * header of that record says what else a log has to know of the transaction, so that it can always be read from the marker
- * alone. {@code at} is the buffer index of the batch's first byte.
+ * The batch that ends a transaction in a partition: one control record with the key and value of Kafka's end marker. A
+ * record header holds the transaction's offsets, so that the log can get all it needs from the marker alone. {@code at}
+ * is the buffer index of the batch's first byte.
  */
 public final class MarkerBatch {
 
-    /** Of the largest. */
+    /** The size of the largest marker. */
     public static final int BYTES_MAX = 103;
 
     /** In place of an offset: there is no such transaction. */
@@ -36,11 +36,11 @@ public final class MarkerBatch {
     private MarkerBatch() {}
 
     /**
-     * Without its offset and leader epoch.
+     * Builds a marker without offset and leader epoch.
      *
-     * @param number of the transaction, -1 if it is not known
-     * @param firstOffset of the transaction in this partition, or {@link #NONE}
-     * @param openFrom the lowest first offset of those that are open besides, or {@link #NONE}
+     * @param number the transaction's number; -1 if it is not known
+     * @param firstOffset the transaction's first offset in this partition, or {@link #NONE}
+     * @param openFrom the lowest first offset of the other open transactions, or {@link #NONE}
      */
     public static ByteBuffer create(
             long producerId,
@@ -74,7 +74,7 @@ public final class MarkerBatch {
         return (byte) (bytes << 1);
     }
 
-    /** Whether a whole batch, of which the first {@link #BYTES_MAX} bytes are there if it has so many, is one. */
+    /** Whether the batch is a marker. The buffer must hold the whole batch or its first {@link #BYTES_MAX} bytes. */
     public static boolean is(ByteBuffer buffer, int at) {
         return RecordBatch.isControl(buffer, at)
                 && RecordBatch.sizeInBytes(buffer, at) >= BYTES_MIN
@@ -87,7 +87,7 @@ public final class MarkerBatch {
         return buffer.getShort(at + TYPE) == COMMIT;
     }
 
-    /** Of the transaction, -1 if it is not known. */
+    /** The transaction's number; -1 if it is not known. */
     public static int number(ByteBuffer buffer, int at) {
         return buffer.getInt(at + NUMBER);
     }
@@ -97,7 +97,7 @@ public final class MarkerBatch {
         return hasOffsets(buffer, at) ? buffer.getLong(at + FIRST_OFFSET) : NONE;
     }
 
-    /** Every transaction whose marker comes later begins here or behind. */
+    /** Every transaction with a later marker begins at or after this offset. */
     public static long openFrom(ByteBuffer buffer, int at) {
         long open = hasOffsets(buffer, at) ? buffer.getLong(at + OPEN_FROM) : NONE;
         return open == NONE ? RecordBatch.lastOffset(buffer, at) + 1 : open;

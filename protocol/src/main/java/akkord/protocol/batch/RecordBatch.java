@@ -99,7 +99,7 @@ public final class RecordBatch {
         return baseOffset(buffer, at) + lastOffsetDelta(buffer, at);
     }
 
-    /** The offset behind the last of the whole batches from position to limit, at least one. */
+    /** The offset after the last batch in the buffer, which must hold one or more whole batches. */
     public static long endOffset(ByteBuffer batches) {
         int at = batches.position();
         while (at + sizeInBytes(batches, at) < batches.limit()) at += sizeInBytes(batches, at);
@@ -148,27 +148,27 @@ public final class RecordBatch {
         buffer.putInt(at + LEADER_EPOCH, epoch);
     }
 
-    /** Makes {@code timestampMillis} the time of every record, and the checksum right again. */
+    /** Sets the log append time, which applies to every record, and updates the checksum. */
     public static void setLogAppendTime(ByteBuffer buffer, int at, long timestampMillis) {
         buffer.putShort(at + ATTRIBUTES, (short) (attributes(buffer, at) | LOG_APPEND_TIME));
         buffer.putLong(at + MAX_TIMESTAMP, timestampMillis);
         buffer.putInt(at + CRC, computeCrc(buffer, at));
     }
 
-    /** The largest time of its records, where its producer left that out, and the checksum over it. */
+    /** Sets the largest timestamp, which a producer may have left out, and updates the checksum. */
     public static void setMaxTimestamp(ByteBuffer buffer, int at, long timestampMillis) {
         buffer.putLong(at + MAX_TIMESTAMP, timestampMillis);
         buffer.putInt(at + CRC, computeCrc(buffer, at));
     }
 
-    /** Makes the batch one of that producer's in a transaction, numbered from {@code baseSequence}, and the checksum right again. */
+    /** Sets the transactional attribute, the producer and the base sequence, and updates the checksum. */
     public static void setTransactionalProducer(
             ByteBuffer buffer, int at, long producerId, short epoch, int baseSequence) {
         buffer.putShort(at + ATTRIBUTES, (short) (attributes(buffer, at) | TRANSACTIONAL));
         setProducer(buffer, at, producerId, epoch, baseSequence);
     }
 
-    /** Makes the batch one of that producer's, numbered from {@code baseSequence}, and the checksum right again. */
+    /** Sets the producer and the base sequence, and updates the checksum. */
     public static void setProducer(ByteBuffer buffer, int at, long producerId, short epoch, int baseSequence) {
         buffer.putLong(at + PRODUCER_ID, producerId);
         buffer.putShort(at + PRODUCER_EPOCH, epoch);
@@ -176,7 +176,7 @@ public final class RecordBatch {
         buffer.putInt(at + CRC, computeCrc(buffer, at));
     }
 
-    /** After its records were written anew: the codec, the whole size in bytes, and the checksum over both. */
+    /** Sets the codec and the total size after the records were rewritten, and updates the checksum. */
     public static void setCodecAndSize(ByteBuffer buffer, int at, int codec, int sizeInBytes) {
         buffer.putInt(at + LENGTH, sizeInBytes - LENGTH_PREFIX_BYTES);
         buffer.putShort(at + ATTRIBUTES, (short) (attributes(buffer, at) & ~COMPRESSION_MASK | codec));
@@ -184,8 +184,8 @@ public final class RecordBatch {
     }
 
     /**
-     * After records were taken out: the codec, the whole size in bytes, how many are left, the latest time among them, and the
-     * checksum over all that.
+     * Sets the codec, total size, record count and largest timestamp after records were removed, and updates the
+     * checksum.
      */
     public static void setRecords(
             ByteBuffer buffer, int at, int codec, int sizeInBytes, int count, long maxTimestampMillis) {
@@ -195,8 +195,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Up to when what is deleted by this batch can be read; {@link #NO_TIMESTAMP}: it deletes nothing. Takes the place of the base
-     * timestamp; the checksum stays as it was.
+     * Sets the time until which the batch's tombstones are kept; {@link #NO_TIMESTAMP} clears it. The horizon replaces
+     * the base timestamp. Does not update the checksum.
      */
     public static void setDeleteHorizon(ByteBuffer buffer, int at, long horizonMillis) {
         int others = attributes(buffer, at) & ~DELETE_HORIZON;

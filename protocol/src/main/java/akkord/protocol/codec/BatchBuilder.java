@@ -31,7 +31,7 @@ public final class BatchBuilder {
         this.bytes = new byte[Math.max(RecordBatch.HEADER_BYTES, capacityBytes)];
     }
 
-    /** At most this many bytes of a batch go to such a record. */
+    /** An upper bound on the encoded size of such a record. */
     public static long sizeInBytesMax(
             @Nullable ByteString key, @Nullable ByteString value, List<RecordHeader> headers) {
         return bodyBytes(10, 5, key, value, headers) + 5;

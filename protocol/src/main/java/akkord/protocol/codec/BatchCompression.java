@@ -72,7 +72,7 @@ public enum BatchCompression {
         return plain.toByteArray();
     }
 
-    /** The same piece by piece. What the codec cannot make sense of, it refuses as it likes. */
+    /** Decompresses as a stream. On invalid input, the exception depends on the codec. */
     InputStream unpack(ByteBuffer compressed) {
         return codec().wrapForInput(compressed, MAGIC, BufferSupplier.NO_CACHING);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchReader {
 
-    /** Says of whole batches whether their records are passed over. */
+    /** Decides which whole batches to skip. */
     @FunctionalInterface
     public interface Filter {
 
@@ -42,7 +42,7 @@ public final class BatchReader {
     private boolean isAppendTime;
     private long nextOffset = -1;
 
-    /** Of all records. */
+    /** Reads all records, without a filter. */
     public BatchReader(ByteBuffer batches, int decompressedBytesMax) {
         this(batches, decompressedBytesMax, Filter.NONE);
     }
@@ -91,7 +91,7 @@ public final class BatchReader {
         return isAppendTime ? appendTime : baseTimestamp + parser.timestampDelta();
     }
 
-    /** Asked once and first of a record, then {@link #value}, then {@link #headers}. */
+    /** Call once per record, before {@link #value} and then {@link #headers}. */
     public @Nullable ByteString key() throws DamagedBatchException {
         return parser.part();
     }
@@ -104,7 +104,7 @@ public final class BatchReader {
         return parser.headers();
     }
 
-    /** The offset behind the batches entered so far, those passed over included; -1 before the first. */
+    /** The offset after the batches read so far, including skipped ones; -1 before the first. */
     public long nextOffset() {
         return nextOffset;
     }
@@ -115,8 +115,8 @@ public final class BatchReader {
     }
 
     /**
-     * Whether the batch entered last has the checksum that its producer gave it. If it cannot be read nevertheless, it
-     * was written so, and nothing has become of the log.
+     * Whether the current batch has a valid checksum. If it is unreadable all the same, the producer wrote it that way
+     * and the log is not damaged.
      */
     public boolean isAsWritten() {
         return asWritten;

@@ -2,7 +2,7 @@ package akkord.protocol.codec;
 
 import java.io.IOException;
 
-/** Bytes that should be a batch are none, or not the one that was written. The message says what is wrong. */
+/** A batch is malformed or corrupt. The message says what is wrong. */
 public final class DamagedBatchException extends IOException {
 
     private static final long serialVersionUID = 1L;

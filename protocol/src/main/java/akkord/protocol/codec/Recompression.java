@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  */
 public record Recompression(BatchCompression target, int level, int decompressedBytesMax) {
 
-    /** Whether the whole batch at {@code at} is in another codec. */
+    /** Whether the batch at {@code at} has a codec other than the target. */
     public boolean changes(ByteBuffer batches, int at) {
         return RecordBatch.compressionCodec(batches, at) != target.ordinal();
     }

@@ -6,19 +6,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Looks at how a producer numbers the records of a batch. */
+/** Checks how a producer numbers the records of a batch. */
 public final class RecordNumbers {
 
-    /** A larger first record is not unpacked for this: so little work a client can cause, whatever it sends. */
+    /** A larger first record is not decompressed, which limits the work that a client can cause. */
     private static final int FIRST_RECORD_BYTES_MAX = 1 << 20;
 
     private RecordNumbers() {}
 
     /**
-     * Whether the second record of {@code batch} is the second by its number, too; also true where the first one is too
-     * large to look behind it. No more is unpacked than holds both.
+     * Whether the second record has offset delta 1; also true if the first record is too large to skip. Decompresses
+     * only as much as that needs.
      *
-     * @param batch one whole batch of several records from position to limit, with a right checksum
+     * @param batch one whole batch of several records, from position to limit, with a valid checksum
      * @throws DamagedBatchException its records cannot be read
      */
     public static boolean areCounted(ByteBuffer batch) throws DamagedBatchException {

@@ -6,16 +6,17 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes records out of batches. What stays keeps its offset and time, and its batch keeps its first and last offset,
- * producer, sequence and codec, so that nobody who counts in offsets or sequences notices. Most records are copied as they
- * are, without being taken apart. Used by one thread.
+ * Removes records from batches. The remaining records keep their offsets and timestamps, and the batch keeps its first
+ * and last offset, producer, sequence and codec. Most records are copied without being re-encoded. Not thread-safe.
  */
 public final class RecordSieve {
 
-    /** Of a batch with a record that has no value: until when such records stay. It is noted in the batch itself (KIP-534). */
+    /**
+     * No delete horizon. The horizon, stored in the batch, is the time until which its tombstones are kept (KIP-534).
+     */
     public static final long NO_HORIZON = -1;
 
-    /** Looks at a record. */
+    /** Decides which records to keep. */
     @FunctionalInterface
     public interface Rule {
 
@@ -35,7 +36,7 @@ public final class RecordSieve {
     private long latest;
     private boolean tombstones;
 
-    // of the record that was read last
+    // The parser's position in the current batch.
     private byte[] plain = new byte[0];
     private int end;
     private int at;
@@ -47,10 +48,10 @@ public final class RecordSieve {
     }
 
     /**
-     * Shows {@code rule} every record of the whole batch at {@code from}; what it answers does not matter.
+     * Passes every record of the batch at {@code from} to {@code rule}, and ignores the results.
      *
      * @param batches backed by an array from its beginning
-     * @throws BatchTooLargeException it decompresses to more than may be held
+     * @throws BatchTooLargeException the batch decompresses to more than the limit
      * @throws DamagedBatchException its records cannot be read
      */
     public void show(ByteBuffer batches, int from, Rule rule) throws IOException {
@@ -60,12 +61,12 @@ public final class RecordSieve {
     }
 
     /**
-     * The whole batch at {@code from} with the records that {@code rule} keeps; null when that is the batch as it is. The
-     * buffer returned is good until the next call.
+     * Returns the batch at {@code from} with only the records that {@code rule} keeps; null if it is unchanged. The
+     * buffer is valid until the next call.
      *
-     * @param horizonMillis up to when records without a value stay, if the batch does not say it yet. That takes a few bytes a
-     *     record, so that the batch may grow; {@link #NO_HORIZON}: it is not to say it
-     * @throws BatchTooLargeException it decompresses to more than may be held
+     * @param horizonMillis the delete horizon to set if the batch has tombstones and no horizon yet, or {@link
+     *     #NO_HORIZON} to set none. Setting it can make each record a few bytes larger
+     * @throws BatchTooLargeException the batch decompresses to more than the limit
      * @throws DamagedBatchException its records cannot be read
      */
     public @Nullable ByteBuffer sift(ByteBuffer batches, int from, Rule rule, long horizonMillis) throws IOException {
@@ -131,7 +132,7 @@ public final class RecordSieve {
         return keeps;
     }
 
-    /** To the record behind, past its length and attributes. */
+    /** Moves to the next record, past its length and attributes. */
     private void next() throws DamagedBatchException {
         at = recordEnd;
         recordEnd = end;
@@ -158,7 +159,7 @@ public final class RecordSieve {
         }
     }
 
-    /** The record whose offset is read next, with another distance to its batch's base timestamp. */
+    /** Copies the current record with a new timestamp delta. */
     private void copyDated(int attributes, long timestampDelta) {
         int rest = recordEnd - at;
         keptBytes = Varint.write(kept, keptBytes, 1L + Varint.size(timestampDelta) + rest);

@@ -16,8 +16,8 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /**
- * Looks into a batch for a record by its time. What is compressed passes by piece by piece, keys and values are left
- * out: however much a batch decompresses to, it costs little memory.
+ * Searches a batch for a record by timestamp. Decompresses as a stream and skips keys and values, so it needs little
+ * memory however large the batch is.
  */
 public final class RecordTimes {
 

@@ -19,7 +19,7 @@ public final class BrokerConfigSchema {
 
     private static final KnownKeys NAMES = new KnownKeys(KEYS.keySet());
 
-    /** Kafka's names for what is not a setting of the block {@code broker} here, with what to do instead. */
+    /** Kafka settings that are not in Akkord's {@code broker} block, each with what to do instead. */
     private static final Map<String, String> ELSEWHERE = Map.of(
             "broker.id", "give the node's id with --node-id",
             "node.id", "give the node's id with --node-id",
@@ -43,7 +43,7 @@ public final class BrokerConfigSchema {
         return BrokerListenerKeys.withoutPrefix(name).map(KEYS::get).map(general -> general.prefixed(name));
     }
 
-    /** All that is wrong with these settings as a node's initial ones, a sentence each. */
+    /** Validates a node's initial settings, and returns one message per problem. */
     public static List<String> problems(Map<String, String> settings) {
         List<String> problems = new ArrayList<>();
         settings.forEach((name, value) -> problem(name, value).ifPresent(problems::add));
@@ -70,7 +70,7 @@ public final class BrokerConfigSchema {
         return problem(name, value);
     }
 
-    /** What is wrong with this setting for itself, in a sentence; whether it fits the others is not asked. */
+    /** Validates one setting on its own, without regard to the others, and returns the error message. */
     public static Optional<String> problem(String name, String value) {
         ConfigKey key = key(name).orElse(null);
         return key == null ? Optional.of(unknown(name)) : key.whyNot(value);

@@ -25,7 +25,7 @@ final class BrokerListenerKeys {
 
     private BrokerListenerKeys() {}
 
-    /** The setting that {@code name} is for one listener, if it is one. */
+    /** The setting's name without its listener prefix; empty if {@code name} is no per-listener setting. */
     static Optional<String> withoutPrefix(String name) {
         return Optional.of(PREFIXED.matcher(name)).filter(Matcher::matches).map(parts -> parts.group(1));
     }

@@ -14,15 +14,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filter of a segment, as its file has it: the filters of its sections, then the sections, then what it was made from. Only what
- * is asked for is read. A file that is not whole is as good as none.
+ * Reads a segment's filter file: the sections' Bloom filters, then the section table, then the {@link SegmentStamp}.
+ * Bloom filters are read on demand. A damaged file is ignored.
  */
 public final class KeyFilter {
 
     /** AKF1. */
     static final int MAGIC = 0x414b4631;
 
-    /** The number of sections, the magic number, a checksum of all from the first section on. */
+    /** The number of sections, the magic number, and a checksum from the section table on. */
     static final int FOOTER_BYTES = 3 * Integer.BYTES;
 
     private static final int TAIL_BYTES = SegmentStamp.BYTES + FOOTER_BYTES;
@@ -37,7 +37,7 @@ public final class KeyFilter {
         this.sections = sections;
     }
 
-    /** Null when the file is not whole. */
+    /** Null if the file is damaged or incomplete. */
     public static @Nullable KeyFilter read(FileChannel file) throws IOException {
         long size = file.size();
         if (size < TAIL_BYTES) return null;
@@ -53,7 +53,7 @@ public final class KeyFilter {
         return new KeyFilter(file, SegmentStamp.from(table), sections);
     }
 
-    /** Adds the filters of the sections to a file. */
+    /** Copies the sections' Bloom filters to {@code target}. */
     void copyFilters(FileChannel target) throws IOException {
         long end = file.size() - TAIL_BYTES - (long) sections.size() * FilterSection.BYTES;
         for (long position = 0; position < end; ) position += file.transferTo(position, end - position, target);
@@ -63,14 +63,14 @@ public final class KeyFilter {
         return sections;
     }
 
-    /** What it was made from. */
+    /** Identifies the segment contents that the filter covers. */
     public SegmentStamp stamp() {
         return stamp;
     }
 
     /**
-     * The section that holds {@code offset}, if what is sought may be there; else it and its neighbours, as far as the search would
-     * get, where that cannot be.
+     * Returns the section that holds {@code offset} if it may contain a match. Otherwise returns the run of sections,
+     * from that one in the direction of the search, that cannot contain one.
      */
     public LogPart part(long offset, Sought sought) throws IOException {
         int first = 0;

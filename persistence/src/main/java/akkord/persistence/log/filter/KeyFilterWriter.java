@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the filter of a segment, whose records it is told of in their order. In memory it has the keys of one section. */
+/** Builds a segment's filter from its records, in order. Keeps the keys of one section in memory. */
 public final class KeyFilterWriter {
 
-    /** So many keys end a section, however small they are. */
+    /** A section ends after this many keys, however small its records are. */
     private static final int KEYS_MAX = 1 << 19;
 
-    /** One section in a thousand is read in vain. That takes 15 bits a key. */
+    /** One section in a thousand is read needlessly. That takes 15 bits per key. */
     private static final double FALSE_POSITIVES = 0.001;
 
     private final FileChannel file;
@@ -32,13 +32,16 @@ public final class KeyFilterWriter {
     private boolean isKnown = true;
     private long bytes;
 
-    /** @param file empty @param sectionBytes of log that share a filter */
+    /**
+     * @param file an empty file
+     * @param sectionBytes the log bytes that share one Bloom filter
+     */
     public KeyFilterWriter(FileChannel file, int sectionBytes) {
         this.file = file;
         this.sectionBytes = sectionBytes;
     }
 
-    /** Begins with what is known already. To be called first. */
+    /** Starts with the sections of an existing filter. Call it before adding records. */
     public void takeOver(KeyFilter former) throws IOException {
         former.copyFilters(file);
         sections.addAll(former.sections());
@@ -52,12 +55,16 @@ public final class KeyFilterWriter {
         keys[keyCount++] = KeyHash.of(key);
     }
 
-    /** A batch whose records cannot be read: anything may be there. */
+    /** Marks the current section as possibly holding anything, because a batch could not be read. */
     public void unreadable() {
         isKnown = false;
     }
 
-    /** The records of a batch have been told. @param endOffset the offset behind it */
+    /**
+     * Call after the last record of each batch.
+     *
+     * @param endOffset the offset after the batch
+     */
     public void batchEnds(long endOffset, int batchBytes) throws IOException {
         bytes += batchBytes;
         if (bytes >= sectionBytes || keyCount >= KEYS_MAX) endSection(endOffset);
@@ -75,7 +82,7 @@ public final class KeyFilterWriter {
         bytes = 0;
     }
 
-    /** As large as different keys need it. */
+    /** Builds a Bloom filter sized for the number of distinct keys. */
     private byte[] filter() throws IOException {
         if (keyCount == 0) return new byte[0];
         Arrays.sort(keys, 0, keyCount);
@@ -88,7 +95,11 @@ public final class KeyFilterWriter {
         return out.toByteArray();
     }
 
-    /** All records have been told. @param stamp of what they are from */
+    /**
+     * Completes the file.
+     *
+     * @param stamp identifies the segment contents that were added
+     */
     public void end(SegmentStamp stamp) throws IOException {
         if (bytes > 0) endSection(stamp.endOffset());
         ByteBuffer table = ByteBuffer.allocate(

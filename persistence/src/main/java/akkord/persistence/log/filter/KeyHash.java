@@ -4,7 +4,7 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 
-/** What stands for a key in a filter. Part of the file's format: it never changes. */
+/** The hash of a key in a filter. Part of the file format: it must never change. */
 public final class KeyHash {
 
     private static final HashFunction FUNCTION = Hashing.murmur3_128();

@@ -3,16 +3,16 @@ package akkord.persistence.log.filter;
 import java.nio.ByteBuffer;
 
 /**
- * What a filter was made from: a segment up to some batch. Two segments with the same batch in the same place, of the same leader
- * epoch, hold the same records up to there: what came before in two logs cannot differ then, and compaction gives a segment another
- * name.
+ * Identifies the prefix of a segment that a filter covers. Two segments with the same batch, of the same leader epoch,
+ * at the same position hold the same records up to there: the logs cannot have diverged earlier, and compaction gives a
+ * segment a new name.
  *
- * @param baseOffset of the segment
- * @param endOffset behind the last batch
- * @param sizeBytes up to there
- * @param lastPosition where the last batch stands
- * @param lastEpoch the leader epoch of that
- * @param lastCrc its checksum
+ * @param baseOffset the segment's base offset
+ * @param endOffset the offset after the last batch
+ * @param sizeBytes the size of the prefix
+ * @param lastPosition the position of the last batch
+ * @param lastEpoch the leader epoch of the last batch
+ * @param lastCrc the checksum of the last batch
  */
 public record SegmentStamp(
         long baseOffset, long endOffset, int sizeBytes, int lastPosition, int lastEpoch, int lastCrc) {

@@ -1,6 +1,6 @@
 /**
- * Which keys a closed segment may hold, in a small file beside it. Knows bytes of that file only: nothing of segments, and nothing of
- * when it is made.
+ * The filter file beside a segment, which says which keys the segment may hold. Knows only the file's format, not
+ * segments or when a filter is built.
  */
 @NullMarked
 package akkord.persistence.log.filter;

@@ -1,4 +1,4 @@
 package akkord.persistence.log.producers;
 
-/** One whose marker was on this replica only, for all that was known. @param markerOffset where that stands */
+/** An ended transaction whose marker was not yet known to be replicated. */
 public record EndedTransaction(long firstOffset, long markerOffset) {}

@@ -6,14 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log knows of one producer.
+ * A log's state of one producer.
  *
- * @param epoch in which it goes on: of its last batch, or of a later marker
- * @param batches its newest in this epoch, oldest first; none where only a marker is known
- * @param seenMillis when it last wrote, by this node's clock: what expiry counts from
- * @param coordinatorEpoch the {@link TransactionNumber} of the last that is known to have ended, mostly by its marker; -1: none
- * @param transactionFirstOffset where its open transaction begins, -1 if none is open
- * @param unbroken so many sequence numbers, up to the last one, are known to be in the log without a gap; counted up to
+ * @param epoch its current epoch: that of its last batch, or of a later marker
+ * @param batches its latest batches in this epoch, oldest first; empty if only a marker is known
+ * @param seenMillis when it last wrote, by this node's clock; used for expiry
+ * @param coordinatorEpoch the {@link TransactionNumber} of its last transaction known to have ended, usually from the
+ *     marker; -1 if none
+ * @param transactionFirstOffset the first offset of its open transaction; -1 if none is open
+ * @param unbroken how many consecutive sequence numbers, up to the last one, are known to be in the log, capped at
  *     {@link #UNBROKEN_MAX}; or {@link #UNKNOWN}
  */
 public record ProducerEntry(
@@ -25,26 +26,31 @@ public record ProducerEntry(
         long transactionFirstOffset,
         int unbroken) {
 
-    /** As many as a producer may have under way at once: where they are must be known when they come again. */
+    /** The most batches that a producer may have in flight. Their offsets are needed to answer retries. */
     private static final int UNDER_WAY_MAX = 5;
 
-    /** So many of them are not committed, at most, and may be cut; those before them must be known then. */
+    /**
+     * Twice the in-flight limit: the uncommitted batches may be truncated, and the ones before them are needed then.
+     */
     static final int BATCHES_MAX = 2 * UNDER_WAY_MAX;
 
-    /** Sequence numbers come round again: a batch that is ahead must not look like one from so far back. */
+    /** Sequence numbers wrap around, and a batch that is ahead must not be mistaken for an old duplicate. */
     static final int UNBROKEN_MAX = 1 << 29;
 
-    /** Without batches: nobody knows whether there were some before the marker. Else the first one has sequence 0. */
+    /**
+     * Marks an entry without batches whose producer may have written before the marker. Any other entry without batches
+     * expects sequence 0.
+     */
     static final int UNKNOWN = -1;
 
     static final long NO_TRANSACTION = -1;
 
-    /** A log may have been kept with a larger count. */
+    /** Caps {@code unbroken}, since a stored snapshot may have a larger count. */
     public ProducerEntry {
         unbroken = Math.min(unbroken, UNBROKEN_MAX);
     }
 
-    /** What can be said of it from the batches alone. */
+    /** The number of consecutive sequence numbers that these batches alone prove. */
     static int unbroken(List<BatchMark> batches) {
         int unbroken = 0;
         BatchMark before = null;
@@ -61,7 +67,7 @@ public record ProducerEntry(
         return follows ? (int) Math.min((long) unbroken + own, UNBROKEN_MAX) : own;
     }
 
-    /** Behind 2147483647 comes 0. */
+    /** Wraps from 2147483647 to 0. */
     static int next(int sequence) {
         return (sequence + 1) & Integer.MAX_VALUE;
     }
@@ -112,8 +118,8 @@ public record ProducerEntry(
     }
 
     /**
-     * As it was before the batches at and behind {@code logEndOffset}, among which there is no marker; null if it knows too
-     * little of what was before.
+     * The entry without the batches at or after {@code logEndOffset}, which must include no marker. Null if too few
+     * earlier batches are known.
      */
     @Nullable
     ProducerEntry cutTo(long logEndOffset) {
@@ -128,7 +134,7 @@ public record ProducerEntry(
         return new ProducerEntry(producerId, epoch, left, seenMillis, coordinatorEpoch, openFrom, stillUnbroken);
     }
 
-    /** With one batch more; those of an earlier epoch are of no use any longer. */
+    /** The entry after one more batch. A new epoch drops the earlier batches. */
     static ProducerEntry after(
             @Nullable ProducerEntry before,
             long producerId,
@@ -158,8 +164,8 @@ public record ProducerEntry(
     }
 
     /**
-     * Its coordinator says which transaction it is in: so all before have ended, also those whose markers this log does not hold
-     * any more. NONE: it has not said anything.
+     * Records that the coordinator has confirmed this transaction as open, so all earlier ones have ended, even if
+     * their markers are no longer in the log. {@code NONE} changes nothing.
      */
     ProducerEntry inTransaction(int number) {
         if (number == TransactionNumber.NONE) return this;
@@ -176,10 +182,11 @@ public record ProducerEntry(
     }
 
     /**
-     * When its transaction has ended, or it is told so though none was open. Neither its epoch nor the number goes back.
+     * The entry after a marker, whether or not a transaction was open. Neither the epoch nor the transaction number
+     * decreases.
      *
-     * @param newEpoch in which it goes on
-     * @param number of the transaction, or {@link TransactionNumber#NONE}
+     * @param newEpoch the epoch in which the producer continues
+     * @param number the transaction's number, or {@link TransactionNumber#NONE}
      */
     static ProducerEntry ended(
             @Nullable ProducerEntry before, long producerId, short newEpoch, int number, long nowMillis) {

@@ -9,33 +9,36 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Keeps a producer's batches in their order while a replica leads, where one of them was refused, here or by another
- * node, and those behind it are under way already. The {@link ProducerTable} says which sequence comes next, but of a
- * producer that it does not know it takes any: the first batch would be left out for ever.
+ * Keeps a producer's batches in order on the leader when one was refused, here or by another node, while later ones are
+ * in flight. {@link ProducerTable} knows the next sequence of a known producer, but accepts any sequence from an
+ * unknown one, so the refused first batch would be lost.
  *
- * <p>So a batch behind a gap is refused once, in a way that has the client send it again. Clients do that in order, and
- * not before they have heard of what was under way before it: if the same batch is the first to come then, there is
- * nothing before it, and the table decides. It must come on the same connection: on another one, it may have been sent
- * before the client heard of anything, because it had waited too long for an answer. Only a client that goes on sending it
- * on others for long is believed, too.
+ * <p>A batch after a gap is therefore refused once, with a retriable error. Clients retry in order, and only after the
+ * responses to their earlier batches. So if the same batch is the first to come back, no earlier one is outstanding,
+ * and the table decides. The retry must use the same connection: on another one, the client may have resent it after a
+ * timeout, without having seen any response. A retry on other connections is accepted only after the client has kept
+ * sending it for a long time.
  *
- * <p>An error of its own, OUT_OF_ORDER_SEQUENCE_NUMBER, is not for the first time: some clients begin a new epoch then,
- * in which nobody knows again what they had under way and what is in the log.
+ * <p>The first refusal avoids OUT_OF_ORDER_SEQUENCE_NUMBER: some clients then bump their epoch, after which duplicates
+ * of their in-flight batches cannot be detected.
  *
- * <p>No clock; not for more than one thread.
+ * <p>Reads no clock. Not thread-safe.
  */
 public final class ProducerOrder {
 
-    /** So many producers that were refused something are remembered, the latest. */
+    /** The most producers with a refused batch that are remembered; the oldest are dropped. */
     static final int PRODUCERS_MAX = 10_000;
 
-    /** So long others are held up by a refused batch that does not come again, and itself if its connection changes. */
+    /**
+     * How long a refused batch that is not retried blocks later ones, and how long its retries on other connections are
+     * refused.
+     */
     static final long HELD_UP_MILLIS_MAX = 10_000;
 
     private static final int HALF_OF_ALL_SEQUENCES = 1 << 30;
     private static final long NOBODY = -1;
 
-    /** The first batch of a producer that was refused and has not come again. */
+    /** A producer's first refused batch that has not been retried yet. */
     private static final class Missing {
         final short epoch;
         final int sequence;
@@ -54,26 +57,26 @@ public final class ProducerOrder {
     private int leaderEpoch = -1;
 
     /**
-     * To be called with whatever comes, before it can be refused. What was refused in another epoch says nothing: a client
-     * may have been refused elsewhere since.
+     * Call for every request before it can be refused. A new leader epoch clears the refusals, since another leader may
+     * have refused the client meanwhile.
      */
     public void inLeaderEpoch(int epoch) {
         if (epoch != leaderEpoch) missing.clear();
         leaderEpoch = epoch;
     }
 
-    /** Of batches that begin no transaction. */
+    /** For batches that begin no transaction. */
     public ProducerVerdict judge(
             ProducerTable known, ByteBuffer batches, Object connection, int currentEpoch, long nowMillis) {
         return judge(known, batches, TransactionNumber.NONE, connection, currentEpoch, nowMillis);
     }
 
     /**
-     * As {@link ProducerTable#stage}, if nothing before {@code batches} is missing.
+     * Like {@link ProducerTable#stage}, but refuses the batches if an earlier one is missing.
      *
-     * @param transaction that they may begin
-     * @param connection on which they came
-     * @param currentEpoch in which this replica leads by now
+     * @param transaction the transaction that the batches may begin
+     * @param connection the connection on which they arrived
+     * @param currentEpoch this replica's current leader epoch
      */
     public ProducerVerdict judge(
             ProducerTable known,
@@ -112,7 +115,7 @@ public final class ProducerOrder {
         return false;
     }
 
-    /** A clock that was set back holds up nobody for longer. */
+    /** Also true if the clock was set back, so that this cannot prolong the wait. */
     private static boolean isLong(long sinceMillis, long nowMillis) {
         long heldUpMillis = nowMillis - sinceMillis;
         return heldUpMillis < 0 || heldUpMillis >= HELD_UP_MILLIS_MAX;
@@ -125,7 +128,7 @@ public final class ProducerOrder {
                         + " was refused or has not come yet; send that first, then this again");
     }
 
-    /** The client is told that this batch is not written, for whatever reason, and will send it again. */
+    /** Records that this batch was refused, for any reason, and that the client will retry it. */
     public void refused(long producerId, short epoch, int sequence, Object connection) {
         if (producerId < 0) return;
         Missing first = missing.get(producerId);
@@ -141,7 +144,7 @@ public final class ProducerOrder {
             missing.remove(missing.keySet().iterator().next());
     }
 
-    /** Behind 2147483647 comes 0. */
+    /** Compares sequence numbers, which wrap from 2147483647 to 0. */
     private static boolean isBefore(int sequence, int other) {
         int ahead = (other - sequence) & Integer.MAX_VALUE;
         return ahead > 0 && ahead < HALF_OF_ALL_SEQUENCES;

@@ -8,12 +8,12 @@ import akkord.protocol.transaction.TransactionMarker;
 import akkord.protocol.transaction.TransactionNumber;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a batch may follow what a log knows of its producer. */
+/** Validates a batch or marker against its producer's state in the log. */
 final class ProducerRules {
 
     private ProducerRules() {}
 
-    /** By epoch and sequence numbers. */
+    /** Checks the epoch and the sequence numbers. */
     static ProducerVerdict judge(ProducerEntry known, short epoch, BatchMark mark) {
         if (epoch < known.epoch())
             return new Refused(
@@ -38,10 +38,10 @@ final class ProducerRules {
     }
 
     /**
-     * Whether a batch that fits by its sequence belongs to the transaction that is open here, or may begin another: only one
-     * that no marker has ended yet, however long ago its coordinator has said that it is open.
+     * Checks that a batch with a valid sequence belongs to the open transaction or may begin a new one. It may begin
+     * only a transaction that no marker has ended, since the coordinator's confirmation may be stale.
      *
-     * @param transaction its {@link TransactionNumber} as its coordinator says, NONE if nobody has asked
+     * @param transaction the {@link TransactionNumber} that the coordinator confirmed; NONE if it was not asked
      */
     static ProducerVerdict judgeTransaction(
             @Nullable ProducerEntry known, long producerId, short epoch, boolean transactional, int transaction) {
@@ -54,8 +54,8 @@ final class ProducerRules {
     }
 
     /**
-     * Whether a marker may be written; null if there is no reason to, for its transaction has ended here. One by force, which
-     * names no transaction, ends what is open, but nothing of a later epoch than it knows.
+     * Checks whether a marker may be written; null if its transaction has already ended here. A forced marker, which
+     * has no transaction number, ends the open transaction unless that has a later epoch than the marker.
      */
     static @Nullable ProducerVerdict judge(@Nullable ProducerEntry known, TransactionMarker marker) {
         if (marker.transaction() != TransactionNumber.NONE) {

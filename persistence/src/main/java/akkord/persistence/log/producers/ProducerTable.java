@@ -18,18 +18,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The idempotent producers of one log, by the rules of Kafka 4: a batch must follow on the producer's last one, a
- * repeat of one of its last batches is known again, a new epoch begins with sequence 0. A producer that the log does not
- * know may begin with any sequence: its batches may have been deleted, or it may have been forgotten. Also an older
- * repeat is known for one, though not its offset: after a change of leader a client may have written any number of
- * batches to the new one before it hears from the old one and repeats what it had sent there.
+ * The idempotent producers of one log, by the rules of Kafka 4: a batch must continue its producer's sequence, a
+ * duplicate of a recent batch is detected, and a new epoch begins with sequence 0. An unknown producer may begin with
+ * any sequence, since its batches may have been deleted or its state expired. Older duplicates are detected too, though
+ * without their offsets: after a leader change, a client may write any number of batches to the new leader before it
+ * retries those that it had sent to the old one.
  *
- * <p>The first batch with the transactional flag opens a transaction, a marker ends it ({@link MarkerBatch}) and says in which
- * epoch its producer goes on.
+ * <p>The first transactional batch opens a transaction. A marker ({@link MarkerBatch}) ends it and gives the producer's
+ * next epoch.
  *
- * <p>What is about to be written is {@link #stage staged}, so that batches of one gathered write see each other, and
- * kept or taken back when the write is over. Of more than so many producers, those that have not been heard of for
- * longest are forgotten. Not for more than one thread.
+ * <p>Batches are {@link #stage staged} before a write, so that those of one gathered write see each other, and are
+ * committed or rolled back after it. Above the limit, the least recently used producers are evicted. Not thread-safe.
  */
 public final class ProducerTable {
 
@@ -37,15 +36,15 @@ public final class ProducerTable {
     private static final float LOAD_FACTOR = 0.75f;
 
     private final int producersMax;
-    /** Whoever was heard of last is the last. */
+    /** In access order, the most recently used last. */
     private final Map<Long, Slot> slots = new LinkedHashMap<>(PRODUCERS_EXPECTED, LOAD_FACTOR, true);
 
     private final List<Undo> staged = new ArrayList<>();
     private final UnstableTransactions transactions = new UnstableTransactions();
-    /** The offset of the last one in the log, at least; -1: there is none. */
+    /** At least the offset of the log's last marker; -1 if there is none. */
     private long newestMarker = -1;
 
-    /** @param producersMax so many are remembered */
+    /** @param producersMax the most producers to remember */
     public ProducerTable(int producersMax) {
         this.producersMax = producersMax;
     }
@@ -57,7 +56,7 @@ public final class ProducerTable {
     private record Undo(
             long producerId, Slot slot, @Nullable ProducerEntry before, long baseOffset) {}
 
-    /** Whether anything is known of who has written the first of {@code batches}; true if it is no idempotent producer. */
+    /** Whether the first batch's producer has a known sequence; true if it is not idempotent. */
     public boolean knows(ByteBuffer batches) {
         long producerId = RecordBatch.producerId(batches, batches.position());
         if (producerId < 0) return true;
@@ -65,15 +64,15 @@ public final class ProducerTable {
         return known != null && !known.takesAnySequence();
     }
 
-    /** Of batches outside of transactions, or inside of one that has begun here. */
+    /** For batches that are not transactional, or whose transaction has already begun in this log. */
     public ProducerVerdict stage(ByteBuffer batches, long nowMillis) {
         return stage(batches, TransactionNumber.NONE, nowMillis);
     }
 
     /**
-     * Judges batches that have their offsets and times already, all of one append; those that fit count from now on.
+     * Validates the batches of one append, which already have offsets and timestamps, and stages them if they fit.
      *
-     * @param transaction that they may begin here, by its {@link TransactionNumber}
+     * @param transaction the {@link TransactionNumber} of the transaction that they may begin
      */
     public ProducerVerdict stage(ByteBuffer batches, int transaction, long nowMillis) {
         int savepoint = staged.size();
@@ -170,13 +169,13 @@ public final class ProducerTable {
         return !staged.isEmpty();
     }
 
-    /** What was staged is in the log. */
+    /** Commits the staged batches, once they are in the log. */
     public void commit() {
         staged.clear();
         if (slots.size() > producersMax) forgetOldest();
     }
 
-    /** An open transaction keeps its producer. */
+    /** Evicts the least recently used producers, except those with an open transaction. */
     private void forgetOldest() {
         Iterator<Slot> oldestFirst = slots.values().iterator();
         while (slots.size() > producersMax && oldestFirst.hasNext()) {
@@ -185,19 +184,19 @@ public final class ProducerTable {
         }
     }
 
-    /** The write failed and the log ends with {@code logEndOffset}: what was staged for there and behind is not in it. */
+    /** After a failed write, undoes the staged batches at or after {@code logEndOffset} and commits the others. */
     public void rollBack(long logEndOffset) {
         while (!staged.isEmpty() && staged.get(staged.size() - 1).baseOffset() >= logEndOffset) undoLast();
         commit();
     }
 
-    /** Takes over a batch that is in the log, whatever its sequence: it was judged when it was written. */
+    /** Applies a batch from the log without validation; it was validated when it was written. */
     public void replay(ByteBuffer batch, int at, long nowMillis) {
         stageJudged(batch, at, nowMillis);
         commit();
     }
 
-    /** Stages a batch whatever its sequence, because another leader has judged it; or a marker. */
+    /** Stages, without validation, a marker or a batch that another leader has validated. */
     public void stageJudged(ByteBuffer batch, int at, long nowMillis) {
         long producerId = RecordBatch.producerId(batch, at);
         if (producerId < 0) return;
@@ -219,15 +218,15 @@ public final class ProducerTable {
     }
 
     /**
-     * Whether the marker is to be written: not if it was, or ends a transaction that is not open here, whoever says that again.
-     * What it repeats is not behind the last offset that the answer names.
+     * Decides whether to write the marker. A duplicate, or one for a transaction that is not open here, yields {@code
+     * Repeated} with a last offset at or after the original marker.
      */
     public ProducerVerdict judge(TransactionMarker marker) {
         ProducerVerdict verdict = ProducerRules.judge(find(marker.producerId()), marker);
         return verdict != null ? verdict : new Repeated(Repeated.UNKNOWN_OFFSET, newestMarker, -1);
     }
 
-    /** The batch that ends the transaction of a producer as the log is now; without offset and leader epoch. */
+    /** Builds the marker batch for the producer's current transaction, without offset and leader epoch. */
     public ByteBuffer marker(TransactionMarker marker, long nowMillis) {
         ProducerEntry known = find(marker.producerId());
         long firstOffset = known == null ? MarkerBatch.NONE : known.transactionFirstOffset();
@@ -241,28 +240,28 @@ public final class ProducerTable {
                 transactions.openFrom(firstOffset, MarkerBatch.NONE));
     }
 
-    /** What is known of a producer, and about to be written by it; null if it is unknown. */
+    /** The producer's state, including staged batches; null if it is unknown. */
     public @Nullable ProducerEntry find(long producerId) {
         Slot slot = slots.get(producerId);
         return slot == null ? null : slot.entry;
     }
 
     /**
-     * Below it every transaction has ended, and that is for good.
+     * The offset below which every transaction has ended with a replicated marker.
      *
-     * @param highWatermark everything below it is on every in-sync replica; it does not go back, unless the log is cut
+     * @param highWatermark must not decrease, unless the log is truncated
      */
     public long lastStableOffset(long highWatermark) {
         return transactions.lastStableOffset(highWatermark);
     }
 
     /**
-     * The log ends with {@code logEndOffset} by now. False if more was cut than is known of some producer: what it had
-     * written before stands in the log only, and the table is of no use until it was loaded and replayed again.
+     * Adjusts the table to a truncation at {@code logEndOffset}. Returns false if some producer's earlier state is only
+     * in the log; the table must then be loaded and replayed again.
      */
     public boolean cutTo(long logEndOffset) {
         rollBack(logEndOffset);
-        // how it was before a marker, the log knows only
+        // The state before a marker can only be rebuilt from the log.
         if (newestMarker >= logEndOffset) return false;
         transactions.cutTo(logEndOffset);
         for (Slot slot : slots.values()) {
@@ -272,7 +271,10 @@ public final class ProducerTable {
         return true;
     }
 
-    /** Forgets who has not written for so long. Returns how many went. */
+    /**
+     * Removes the producers that have been idle for {@code expirationMillis} and have no open transaction. Returns
+     * their number.
+     */
     public int expire(long nowMillis, long expirationMillis) {
         int before = slots.size();
         slots.values()
@@ -282,7 +284,7 @@ public final class ProducerTable {
         return before - slots.size();
     }
 
-    /** Knows what is in it and nothing else from here on. */
+    /** Replaces the table's contents with the snapshot. */
     public void load(ProducerSnapshot snapshot) {
         staged.clear();
         slots.clear();
@@ -296,12 +298,12 @@ public final class ProducerTable {
         commit();
     }
 
-    /** All that is known; a copy. */
+    /** A copy of the whole state. */
     public ProducerSnapshot snapshot() {
         return new ProducerSnapshot(entries(), transactions.ended(), newestMarker);
     }
 
-    /** Every producer, the one that was heard of last at the end; a copy. */
+    /** A copy of all entries, the most recently used last. */
     public List<ProducerEntry> entries() {
         return slots.values().stream()
                 .map(slot -> slot.entry)

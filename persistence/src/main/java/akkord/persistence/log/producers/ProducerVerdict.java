@@ -5,22 +5,22 @@ import akkord.protocol.domain.ErrorCode;
 /** Whether one append fits what its producer wrote before. */
 public sealed interface ProducerVerdict {
 
-    /** It follows on, or is of no idempotent producer. */
+    /** The append continues the sequence, or its producer is not idempotent. */
     enum Fits implements ProducerVerdict {
         FITS
     }
 
     /**
-     * All of it is in the log already, or in what is about to be written.
+     * A duplicate: all batches are already in the log, or staged.
      *
-     * @param baseOffset {@link #UNKNOWN_OFFSET} of what lies too far back
-     * @param lastOffset of its last record, or of a later one
+     * @param baseOffset {@link #UNKNOWN_OFFSET} if the original is too old to be remembered
+     * @param lastOffset the offset of the last record, or a later one
      */
     record Repeated(long baseOffset, long lastOffset, long timestampMillis) implements ProducerVerdict {
 
         public static final long UNKNOWN_OFFSET = -1;
     }
 
-    /** @param what for people, without naming the partition */
+    /** @param what the error message, without the partition's name */
     record Refused(ErrorCode code, String what) implements ProducerVerdict {}
 }

@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The transactions of a log whose outcome nobody may rely on yet: those that are open, and those that have ended, but whose
- * marker may be on this replica only. Readers of committed records stay below the first of them.
+ * The transactions of a log whose outcome is not final: open ones, and ended ones whose marker may not be replicated
+ * yet. Readers of committed records stay below the first of them.
  */
 final class UnstableTransactions {
 
     private final NavigableSet<Long> open = new TreeSet<>();
-    /** Where the marker of each stands, by its first offset. */
+    /** The marker offset of each ended transaction, by its first offset. */
     private final NavigableMap<Long, Long> ended = new TreeMap<>();
 
     void clear() {
@@ -31,23 +31,23 @@ final class UnstableTransactions {
         ended.put(firstOffset, markerOffset);
     }
 
-    /** As a snapshot says. */
+    /** Adds an ended transaction from a snapshot. */
     void hasEnded(EndedTransaction one) {
         ended.put(one.firstOffset(), one.markerOffset());
     }
 
-    /** What {@link #began} has told is not so. */
+    /** Undoes {@link #began}. */
     void didNotBegin(long firstOffset) {
         open.remove(firstOffset);
     }
 
-    /** What {@link #ended} has told is not so. */
+    /** Undoes {@link #ended}. */
     void didNotEnd(long firstOffset) {
         ended.remove(firstOffset);
         open.add(firstOffset);
     }
 
-    /** The log was cut, and no marker with it. */
+    /** Call after a truncation that removed no marker. */
     void cutTo(long logEndOffset) {
         open.tailSet(logEndOffset).clear();
     }
@@ -64,7 +64,10 @@ final class UnstableTransactions {
         return open.isEmpty() ? stable : Math.min(stable, open.first());
     }
 
-    /** Where the first open one begins, but for that which begins with {@code except}; {@code none} if there is none. */
+    /**
+     * The first offset of the earliest open transaction other than the one at {@code except}; {@code none} if there is
+     * none.
+     */
     long openFrom(long except, long none) {
         for (long firstOffset : open) if (firstOffset != except) return firstOffset;
         return none;

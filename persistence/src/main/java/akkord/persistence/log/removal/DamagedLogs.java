@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Logs that were damaged, while they are copied anew from other nodes. What a log has had is kept beside it until the copy is
- * complete, one of each partition: the node it is copied from may be lost meanwhile. Any thread.
+ * Keeps damaged logs, at most one per partition, until their replicas have been copied again from other nodes, since
+ * the source node may be lost meanwhile. Thread-safe.
  */
 public final class DamagedLogs {
 
@@ -39,7 +39,7 @@ public final class DamagedLogs {
         this.force = force;
     }
 
-    /** With what an earlier run has set aside. */
+    /** Finds the logs that an earlier process set aside. */
     public static DamagedLogs open(
             Path logsFolder, RecoveryPoints recoveryPoints, HighWatermarks highWatermarks, Force force)
             throws IOException {
@@ -57,11 +57,12 @@ public final class DamagedLogs {
     }
 
     /**
-     * Makes room for a new log where a damaged one is, which must not be open. What is set aside already stays, and a copy of it that
-     * is damaged before it is complete goes: others have all of that. Returns how many bytes are set aside.
+     * Renames a damaged log, which must not be open, to make room for a new one. If a log is already set aside, that
+     * one stays and the damaged partial copy is deleted, since other replicas have its records. Returns the bytes set
+     * aside.
      */
     public synchronized long setAside(TopicPartition partition, TopicId topicId) throws IOException {
-        // first: a new log must not be held to what this one has had, whenever the node ends
+        // Remove the checkpoints first, so that after a crash the new log is not checked against the old one's.
         recoveryPoints.removeIf(note -> LogFiles.isNoteOf(partition, note));
         highWatermarks.removeIf(note -> LogFiles.isNoteOf(partition, note));
         recoveryPoints.write();
@@ -77,7 +78,7 @@ public final class DamagedLogs {
         return bytes(aside);
     }
 
-    /** Removes what is set aside, if there is something. Returns how many bytes that were. */
+    /** Deletes the log that is set aside, if any. Returns its size in bytes. */
     public synchronized long drop(TopicPartition partition, TopicId topicId) throws IOException {
         return drop(aside(partition, topicId));
     }
@@ -89,7 +90,7 @@ public final class DamagedLogs {
         return bytes;
     }
 
-    /** Of whatever topic had that name. */
+    /** Deletes the partition's logs that are set aside, whatever their topic id. */
     public synchronized void dropAll(TopicPartition partition) throws IOException {
         for (Path aside : Set.copyOf(kept)) {
             TopicId topic = TopicIdFile.read(aside);
@@ -98,7 +99,8 @@ public final class DamagedLogs {
     }
 
     /**
-     * What is set aside may be all that is left of some records: it is kept for a person to decide about. Returns where it is.
+     * Renames the log that is set aside to a stray for the operator, since it may hold the only copy of some records.
+     * Returns its path.
      */
     public synchronized Path keep(TopicPartition partition, TopicId topicId) throws IOException {
         Path aside = aside(partition, topicId);

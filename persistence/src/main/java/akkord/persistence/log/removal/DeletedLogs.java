@@ -17,15 +17,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * Logs on their way out. A folder gets another name in one step and is then emptied. It stays, empty, until the node's notes
- * are on the disk without that log: a replica that comes back after a kill would be held to what its former self had. So a
- * deletion writes no note, which costs more the more logs there are and cannot be done on a full disk. Any thread.
+ * Deletes logs. A log's folder is renamed atomically and then emptied. The empty folder stays until the checkpoint
+ * files have been written without that log; otherwise a replica recreated after a crash would be checked against its
+ * predecessor's recovery point. So a deletion need not write the checkpoints, which gets slower with more logs and
+ * fails on a full disk. Thread-safe.
  */
 public final class DeletedLogs {
 
     private static final String SUFFIX = ".deleted";
 
-    /** Also as an earlier Akkord called them: no partition has such a number. */
+    /** Also matches the names that an earlier version used, whose number is too long for a partition. */
     private static final Pattern FOLDER = Pattern.compile(".+\\.deleted|\\.deleted-.+-\\d{10,}");
 
     private final Path logsFolder;
@@ -39,7 +40,7 @@ public final class DeletedLogs {
         this.highWatermarks = highWatermarks;
     }
 
-    /** Does what an earlier run has left undone. */
+    /** Completes the deletions that an earlier process left unfinished. */
     public void finish() throws IOException {
         Set<String> names = new HashSet<>(LogFiles.folders(logsFolder, FOLDER));
         if (names.isEmpty()) return;
@@ -59,7 +60,7 @@ public final class DeletedLogs {
         }
     }
 
-    /** Of a log that is not open; none is fine. */
+    /** Deletes a log that is not open, if it exists. */
     public void delete(TopicPartition partition) throws IOException {
         Path folder = LogFiles.folder(logsFolder, partition);
         TopicId topic = TopicIdFile.read(folder);
@@ -70,7 +71,7 @@ public final class DeletedLogs {
         empty(putAway(partition, topic));
     }
 
-    /** Half of a deletion: what is left of it is to {@link #empty} that folder. */
+    /** The first half of a deletion: renames the folder and returns its new path, to be passed to {@link #empty}. */
     public Path putAway(TopicPartition partition, TopicId topic) throws IOException {
         String note = LogFiles.noteName(partition, topic);
         Path away = moveAway(LogFiles.folder(logsFolder, partition), note);
@@ -79,7 +80,7 @@ public final class DeletedLogs {
         return away;
     }
 
-    /** Of which nothing is noted any more. */
+    /** Deletes a log that was set aside, and so has no checkpoint entries. */
     public void deleteSetAside(Path folder, TopicPartition partition, TopicId topic) throws IOException {
         empty(moveAway(folder, LogFiles.noteName(partition, topic)));
     }
@@ -90,7 +91,7 @@ public final class DeletedLogs {
         return Files.move(folder, away, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** The folder does not say whose it is, or is not there: the notes go first. */
+    /** Deletes a log whose folder is missing or has no topic id. The checkpoints are written first. */
     private void deleteNameless(TopicPartition partition, Path folder) throws IOException {
         recoveryPoints.removeIf(note -> LogFiles.isNoteOf(partition, note));
         highWatermarks.removeIf(note -> LogFiles.isNoteOf(partition, note));
@@ -106,21 +107,25 @@ public final class DeletedLogs {
         emptied.add(folder);
     }
 
-    /** Before a log gets a folder: nothing on the disk may say that there was more in it. */
+    /**
+     * Completes the deletion of this log's predecessor. Call it before creating the folder, so that no stale checkpoint
+     * applies.
+     */
     public synchronized void forget(String noteName) throws IOException {
         Path former = logsFolder.resolve(LogFiles.aside(noteName, SUFFIX));
         if (!Files.exists(former)) return;
-        // its deletion may have failed half-way, and what is left would name this log as deleted at the next start
+        // The deletion may have failed halfway, and its leftovers would mark the new log as deleted at the next
+        // start.
         empty(former);
         forget();
     }
 
-    /** No note is written from here on, so what is not forgotten yet is left to the next start. */
+    /** Stops writing checkpoints, and leaves the remaining empty folders to the next start. */
     public synchronized void close() {
         emptied.clear();
     }
 
-    /** Writes the notes down without the logs that are gone, which then need not be remembered. */
+    /** Writes the checkpoints without the deleted logs, and then removes their empty folders. */
     public synchronized void forget() throws IOException {
         List<Path> gone = List.copyOf(emptied);
         if (gone.isEmpty()) return;

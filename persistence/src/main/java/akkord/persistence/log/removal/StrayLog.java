@@ -14,23 +14,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log that nobody has opened since the node started.
+ * A log that has not been opened since the node started.
  *
- * @param topic whose records it holds; null: it does not say
- * @param lastEpoch the highest leader epoch that is noted of it, -1 for none
- * @param setAside whether another log is where it was: another topic has its name by now, or it was damaged
+ * @param topic its topic id; null if the folder has none
+ * @param lastEpoch the highest leader epoch in its checkpoint; -1 if none
+ * @param setAside whether it was renamed, because a new topic took its name or because it was damaged
  */
 public record StrayLog(
         Path folder, TopicPartition partition, @Nullable TopicId topic, int lastEpoch, boolean setAside) {
 
-    /** Of the folder of a former topic whose name another topic has now, or of records that may be nowhere else. */
+    /** The suffix of a log whose topic was recreated, or whose records may exist nowhere else. */
     static final String SET_ASIDE_SUFFIX = "-stray";
 
-    /** Of a partition, or set aside. */
+    /** Matches a partition's folder, or one that is set aside. */
     public static final Pattern FOLDER = Pattern.compile("(.+)-(\\d{1,9})(\\.[A-Za-z0-9_-]{22}(?:\\.\\d+)?(?:"
             + SET_ASIDE_SUFFIX + "|" + DamagedLogs.SUFFIX + "))?");
 
-    /** Where a log of the partition can be kept, beside those that are kept already. */
+    /** Returns an unused path for setting a log of the partition aside. */
     public static Path unusedFolder(Path logsFolder, TopicPartition partition, TopicId topic) {
         for (int number = 1; ; number++) {
             String suffix = (number == 1 ? "" : "." + number) + SET_ASIDE_SUFFIX;

@@ -13,10 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchScan {
 
-    /** What disks are read by. */
+    /** The block size for direct I/O. */
     public static final int ALIGNMENT_BYTES = 4096;
 
-    /** A file. */
     @FunctionalInterface
     public interface Source {
 
@@ -25,10 +24,10 @@ public final class BatchScan {
     }
 
     /**
-     * The first batch that is not what was written.
+     * The first damaged batch.
      *
-     * @param position where it begins; bytes
-     * @param offset of the first record that is concerned, as far as that is known
+     * @param position its byte position in the file
+     * @param offset the first affected offset, as far as it is known
      */
     public record Fault(long position, long offset, String what) {}
 
@@ -39,9 +38,9 @@ public final class BatchScan {
     private long bufferPosition;
 
     /**
-     * @param buffer of several times the alignment, as much as is read at a time
-     * @param endPosition where a batch ends; what lies behind is not looked at
-     * @param startOffset records below are deleted, and need not be what was written
+     * @param buffer the read buffer; its size is a multiple of the alignment
+     * @param endPosition the batch boundary at which the scan ends
+     * @param startOffset the log start offset; checksums of batches below it are not verified
      */
     public BatchScan(Source source, ByteBuffer buffer, long endPosition, long startOffset) {
         this.source = source;
@@ -51,7 +50,7 @@ public final class BatchScan {
         buffer.limit(0);
     }
 
-    /** From the beginning of the file to the end that was given. @param baseOffset of the file; offsets only grow from there */
+    /** Scans from the start of the file to the end position, and returns the first fault or null. */
     public @Nullable Fault run(long baseOffset, long endOffset) throws IOException {
         long expected = baseOffset;
         for (long position = 0; position < endPosition; ) {
@@ -62,7 +61,7 @@ public final class BatchScan {
                 return fault(position, expected, "no record batch is here");
             if (size < RecordBatch.HEADER_BYTES || size > endPosition - position)
                 return fault(position, expected, "a record batch of impossible length " + size);
-            // some may be missing before it: where a log was compacted
+            // Compaction may have left a gap before the batch.
             long last = RecordBatch.lastOffset(buffer, at);
             if (RecordBatch.baseOffset(buffer, at) < expected || last < expected || last >= endOffset)
                 return fault(
@@ -79,7 +78,7 @@ public final class BatchScan {
         return null;
     }
 
-    /** Its batch may begin with deleted records, and go on with others. */
+    /** Reports at least the log start offset, since the batch may begin with deleted records. */
     private Fault fault(long position, long expected, String what) {
         return new Fault(position, Math.max(expected, startOffset), what);
     }
@@ -97,7 +96,10 @@ public final class BatchScan {
         return (int) crc.getValue() == checksum;
     }
 
-    /** Where in the buffer {@code position} is, with at least so many bytes behind it; -1: the file has less. */
+    /**
+     * Loads at least {@code bytes} from {@code position} and returns their index in the buffer; -1 if the file is too
+     * short.
+     */
     private int load(long position, int bytes) throws IOException {
         long at = position - bufferPosition;
         if (at >= 0 && at + bytes <= buffer.limit()) return (int) at;
@@ -105,7 +107,7 @@ public final class BatchScan {
         buffer.clear();
         while (buffer.hasRemaining()) {
             int read = source.read(buffer, bufferPosition + buffer.position());
-            // a part of a block is all that is left of the file
+            // A partial block means the end of the file.
             if (read < 0 || read % ALIGNMENT_BYTES != 0) break;
         }
         buffer.flip();

@@ -6,13 +6,13 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the reading of all logs of a node has come: one log after the other, in the order of their names. What was found to be
- * damaged is looked at first after a start, because whoever was told of it may have ended before it was mended.
+ * The progress of a scrub through all logs, in the order of their names. Known damage is checked first after a restart,
+ * since the node may have stopped before repairing it.
  *
- * @param begunMillis when the present pass began, or the last one, if that is over; the clock's time. Long.MIN_VALUE: never
- * @param log that is being read, or comes next, if it is still there; null: the pass is over
- * @param offset where in that log to go on
- * @param damaged where, one place of each log
+ * @param begunMillis the wall-clock time at which the current or last pass began; Long.MIN_VALUE if there was none
+ * @param log the log that is being read or comes next, if it still exists; null if the pass is over
+ * @param offset where to continue in that log
+ * @param damaged the known damage, one place per log
  */
 public record ScrubPass(long begunMillis, @Nullable String log, long offset, List<Place> damaged) {
 
@@ -29,21 +29,23 @@ public record ScrubPass(long begunMillis, @Nullable String log, long offset, Lis
     /** Where to read: a log, and from which offset on. */
     public record Place(String log, long offset) {}
 
-    /** The same, or a new pass, if the last one is over and began {@code intervalMillis} ago; also where the clock was set back. */
+    /**
+     * Starts a new pass if the last one is over and either began {@code intervalMillis} ago or the clock was set back.
+     */
     public ScrubPass at(long nowMillis, long intervalMillis) {
         boolean due =
                 begunMillis == Long.MIN_VALUE || nowMillis < begunMillis || nowMillis - begunMillis >= intervalMillis;
         return log == null && due ? new ScrubPass(nowMillis, FIRST, 0, damaged) : this;
     }
 
-    /** What is to be read now, of the logs that are there; null: nothing. */
+    /** The next place to read among the existing logs; null if there is none. */
     public @Nullable Place next(NavigableSet<String> logs) {
         if (log == null) return null;
         String next = logs.ceiling(log);
         return next == null ? null : new Place(next, next.equals(log) ? offset : 0);
     }
 
-    /** All below {@code offset} of that log is read. */
+    /** Records that the log has been read below offset {@code to}. */
     public ScrubPass reached(String name, long to) {
         return new ScrubPass(begunMillis, name, to, damaged);
     }
@@ -80,7 +82,7 @@ public record ScrubPass(long begunMillis, @Nullable String log, long offset, Lis
         return lines;
     }
 
-    /** {@link #NONE} where it makes no sense. */
+    /** Returns {@link #NONE} for malformed input. */
     public static ScrubPass parse(List<String> lines) {
         try {
             ScrubPass pass = NONE;

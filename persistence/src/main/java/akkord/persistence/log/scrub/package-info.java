@@ -1,6 +1,6 @@
 /**
- * The rules by which a node's logs are read in the background, to find what the disk has changed: which log is next, and whether
- * the batches of a file are what was written. Knows record batches; not the logs, their folders, or time.
+ * The rules of the background check for disk corruption: which log is next, and whether a file's batches are intact.
+ * Knows record batches, but not logs, their folders or the clock.
  */
 @NullMarked
 package akkord.persistence.log.scrub;

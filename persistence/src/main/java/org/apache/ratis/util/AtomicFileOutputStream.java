@@ -12,12 +12,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Takes the place of Ratis' class of this name, being before it on the class path: a file that is there whole under its name, or
- * not at all. Ratis writes with it how a node has voted, and who votes.
+ * Replaces Ratis' class of this name by preceding it on the class path. Writes a file atomically; Ratis uses it for a
+ * node's vote and the list of voters.
  *
- * <p>That of Ratis 3.3.0 gives the file its name at {@link #close} although writing it has failed: on a full disk an empty file
- * took the place of the node's vote, and the node could not be started any more. Nor does it force the folder, so that a loss of
- * power may bring a former vote back. To be removed with a Ratis that does both; {@code AtomicFileTest} says what is expected.
+ * <p>The original in Ratis 3.3.0 renames the file in {@link #close} even after a failed write: on a full disk an empty
+ * file replaced the node's vote, and the node could no longer start. It also does not force the folder, so a power loss
+ * may bring an earlier vote back. Remove this class once Ratis fixes both; {@code AtomicFileTest} specifies the
+ * behaviour.
  */
 public final class AtomicFileOutputStream extends OutputStream implements RatisReplacement {
 
@@ -64,7 +65,7 @@ public final class AtomicFileOutputStream extends OutputStream implements RatisR
         return !channel.isOpen();
     }
 
-    /** Gives the file its name, if all of it was written. */
+    /** Renames the temporary file to the target, unless a write has failed. */
     @Override
     public void close() throws IOException {
         if (isClosed()) return;
@@ -82,7 +83,7 @@ public final class AtomicFileOutputStream extends OutputStream implements RatisR
         }
     }
 
-    /** Leaves what is there under the name. */
+    /** Discards the temporary file and leaves the target unchanged. */
     public void abort() {
         failed = true;
         try {

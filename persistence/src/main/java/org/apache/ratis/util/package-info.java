@@ -1,2 +1,2 @@
-/** One class that takes the place of Ratis' own; it says itself why. Nothing else belongs here. */
+/** Holds one replacement for a Ratis class, whose comment gives the reason. Nothing else belongs here. */
 package org.apache.ratis.util;

@@ -67,7 +67,7 @@ public final class ChannelTls {
     /** @param listener an encrypted one */
     public ChannelTls(ListenerSecurity listener) {
         tls = listener.tls().orElseThrow();
-        // BoringSSL lets nobody choose among the suites of TLS 1.3.
+        // BoringSSL does not allow choosing the cipher suites of TLS 1.3.
         isNative = listener.engine() != TlsEngine.JDK
                 && tls.settings().cipherSuites().isEmpty()
                 && OpenSsl.isAvailable();
@@ -77,7 +77,7 @@ public final class ChannelTls {
                 new CheckingThread("akkord-handshakes", 2 * listener.bounds().connectionsMax());
     }
 
-    /** Who encrypts, for the log. */
+    /** The name of the TLS implementation, for the log. */
     public String engine() {
         return contexts().server() == null ? "the JDK" : OpenSsl.versionString();
     }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /** Counts connections, all and by address, and says when there are too many. Any thread. */
 public final class ConnectionLimits {
 
-    /** Connections beyond the limits that may wait at a time to be told apart; see {@link Admission}. */
+    /** The most connections above the limits that may stay open at a time until their peer is identified. */
     private static final int BEYOND_MAX = 1000;
 
     private final Supplier<ConnectionCounts> allowed;
@@ -16,7 +16,7 @@ public final class ConnectionLimits {
     private int total;
     private int beyond;
 
-    /** @param allowed now; connections that are open already stay when it falls */
+    /** @param allowed supplies the current limits; lowering them closes no open connection */
     public ConnectionLimits(Supplier<ConnectionCounts> allowed) {
         this.allowed = allowed;
     }
@@ -37,7 +37,10 @@ public final class ConnectionLimits {
         total--;
     }
 
-    /** Whether a connection that {@link #enter} refused may be heard; if so, {@link #leaveBeyond} must follow. */
+    /**
+     * Whether a connection that {@link #enter} refused may stay open until its peer is identified; if so, {@link
+     * #leaveBeyond} must follow.
+     */
     public synchronized boolean enterBeyond() {
         if (beyond >= BEYOND_MAX) return false;
         beyond++;

@@ -34,14 +34,16 @@ public final class Mute {
                         TimeUnit.NANOSECONDS);
     }
 
-    /** Has {@code request} handled after so long, or when the pause is lifted: in any case before the next one is read. */
+    /** Runs {@code request} when the pause ends or is lifted, and in any case before the next request is read. */
     public void hold(long nanos, Runnable request) {
         atLeastFor(nanos);
         if (isOn()) held = request;
         else request.run();
     }
 
-    /** A pause may be days long, and its timer would keep a closed connection in memory. */
+    /**
+     * Ends the pause. Call it on close too: a pause may last days, and its timer would keep the connection in memory.
+     */
     public void lift() {
         if (end != null) end.cancel(false);
         end = null;

@@ -10,14 +10,17 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connections of a door that have not finished handshake and login: each has a deadline, and there are only so many. Any thread. */
+/**
+ * A door's connections that have not finished handshake and login. Each has a deadline, and their number is limited.
+ * Thread-safe.
+ */
 public final class PendingLogins {
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingLogins.class);
 
     private final Strangers<Channel> strangers = new Strangers<>();
 
-    /** What is returned is to run when it has logged in. */
+    /** Registers a new connection. Run the returned task when it has logged in. */
     public Runnable enter(Channel channel, InetAddress address, AuthenticationBounds bounds) {
         long millis = bounds.timeout().toMillis();
         Future<?> deadline = channel.eventLoop()

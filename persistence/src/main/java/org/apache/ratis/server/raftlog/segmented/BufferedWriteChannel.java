@@ -15,11 +15,11 @@ import org.apache.ratis.util.function.CheckedBiFunction;
 import org.apache.ratis.util.function.CheckedConsumer;
 
 /**
- * Takes the place of Ratis' class of this name, being before it on the class path: one file of the log, written through a buffer.
- * One thread.
+ * Replaces Ratis' class of this name by preceding it on the class path. Writes one file of the Raft log through a
+ * buffer. Not thread-safe.
  *
- * <p>That of Ratis 3.3.0 forces the file and not its name: a loss of power took a new file with all that was confirmed in it. To
- * be removed with a Ratis that forces the folder; {@code ForcedFilesTest} says what is expected.
+ * <p>The original in Ratis 3.3.0 forces the file but not its folder, so a power loss could remove a new file with
+ * confirmed entries. Remove this class once Ratis forces the folder; {@code ForcedFilesTest} specifies the behaviour.
  */
 final class BufferedWriteChannel implements Closeable, RatisReplacement {
 
@@ -27,7 +27,9 @@ final class BufferedWriteChannel implements Closeable, RatisReplacement {
     private final FileChannel file;
     private final ByteBuffer buffer;
     private boolean forced = true;
-    /** Not even where the file was there: whoever made it may have ended before. */
+    /**
+     * Initially false even for an existing file: the process that created it may have died before forcing the folder.
+     */
     private boolean nameForced;
 
     private BufferedWriteChannel(Path path, FileChannel file, ByteBuffer buffer) {
@@ -37,8 +39,8 @@ final class BufferedWriteChannel implements Closeable, RatisReplacement {
     }
 
     /**
-     * @param append to what is there, which is emptied otherwise
-     * @param buffer empty, and used by nobody else until this is closed
+     * @param append whether to append to the file instead of emptying it
+     * @param buffer must be empty, and is owned by the channel until it is closed
      */
     static BufferedWriteChannel open(File file, boolean append, ByteBuffer buffer) throws IOException {
         Path path = file.toPath().toAbsolutePath();
@@ -58,7 +60,7 @@ final class BufferedWriteChannel implements Closeable, RatisReplacement {
         write.accept(buffer);
     }
 
-    /** Past the buffer, which must be empty. */
+    /** Writes directly to the file. The buffer must be empty. */
     void writeToChannel(ByteBuffer bytes) throws IOException {
         forced = false;
         while (bytes.hasRemaining()) file.write(bytes);
@@ -70,7 +72,7 @@ final class BufferedWriteChannel implements Closeable, RatisReplacement {
         if (file.position() + unwritten > file.size()) preallocate.apply(file, unwritten);
     }
 
-    /** When this returns, all that was written is there after a loss of power. */
+    /** Makes all writes durable. */
     void flush() throws IOException {
         emptyBuffer();
         if (!forced) file.force(false);
@@ -79,13 +81,13 @@ final class BufferedWriteChannel implements Closeable, RatisReplacement {
         nameForced = true;
     }
 
-    /** Ratis would go on meanwhile; the journal does not let it (see its settings). */
+    /** Flushes synchronously. The journal's settings disable Ratis' asynchronous flush. */
     CompletableFuture<Void> asyncFlush(ExecutorService executor) throws IOException {
         flush();
         return CompletableFuture.completedFuture(null);
     }
 
-    /** What a full disk did not take stays in the buffer, so that it is never written twice. */
+    /** After a partial write to a full disk, only the unwritten bytes stay in the buffer, so none is written twice. */
     private void emptyBuffer() throws IOException {
         if (buffer.position() == 0) return;
         buffer.flip();
@@ -96,7 +98,7 @@ final class BufferedWriteChannel implements Closeable, RatisReplacement {
         }
     }
 
-    /** Without what was reserved behind the last entry. */
+    /** Truncates the preallocated space after the last entry, and closes the file. */
     @Override
     public void close() throws IOException {
         if (!file.isOpen()) return;
