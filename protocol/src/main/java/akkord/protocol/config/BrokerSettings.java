@@ -33,7 +33,7 @@ public final class BrokerSettings {
         return of(FlatConfig.read(block, name -> BrokerConfigSchema.key(name).map(ConfigKey::defaultText)));
     }
 
-    /** As {@link #from}, of plain text by Kafka's name. */
+    /** Like {@link #from}, for text values by Kafka's setting name. */
     public static BrokerSettings of(Map<String, String> settings) {
         List<String> problems = BrokerConfigSchema.problems(settings);
         if (!problems.isEmpty()) throw new RefusedException(ErrorCode.INVALID_CONFIG, String.join("\n", problems));
@@ -50,7 +50,7 @@ public final class BrokerSettings {
         return new BrokerSettings(merged);
     }
 
-    /** Why these dynamic settings, each of which is right for itself, do not fit this node's bounds: INVALID_CONFIG. */
+    /** Checks individually valid dynamic settings against this node's bounds. Refuses with INVALID_CONFIG. */
     public Optional<Refusal> validateBounds(Map<String, String> dynamic) {
         Map<String, String> merged = new HashMap<>(set);
         merged.putAll(dynamic);
@@ -122,7 +122,7 @@ public final class BrokerSettings {
         return value != null ? value : known(name).defaultText();
     }
 
-    /** The names of what is set for single listeners, sorted. */
+    /** The sorted names of the settings that have a listener prefix. */
     public List<String> prefixedNames() {
         return set.keySet().stream()
                 .filter(name -> name.startsWith("listener.name."))

@@ -1,4 +1,4 @@
 package akkord.protocol.config;
 
-/** How old records go; neither keeps everything. */
+/** How old records are removed. If both are false, all records are kept. */
 public record CleanupPolicy(boolean deletes, boolean compacts) {}

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * One setting: a row of a schema table.
  *
  * @param name as Kafka spells it
- * @param defaultText null when it is unset unless someone sets it
- * @param brokerName of a topic setting: the broker setting it takes its default from, or null
- * @param effective whether it changes what Akkord does already; others are checked, kept and shown
- * @param dynamic of a broker setting: whether it can be changed while the node runs
+ * @param defaultText null if the setting has no default
+ * @param brokerName for a topic setting, the broker setting that supplies its default, or null
+ * @param effective whether it affects Akkord's behaviour yet; other settings are only validated, stored and shown
+ * @param dynamic for a broker setting, whether it can be changed while the node runs
  * @param documentation the meaning, with the unit
  */
 public record ConfigKey(
@@ -89,7 +89,7 @@ public record ConfigKey(
         }
     }
 
-    /** What a value must be, for sentences and tables. */
+    /** Describes the allowed values, for error messages and the docs' tables. */
     public String expected() {
         String noun = type == ConfigType.STRING && allowed instanceof AllowedValues.OneOf ? "one" : type.noun();
         String phrase = allowed.phrase();

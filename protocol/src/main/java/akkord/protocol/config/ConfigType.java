@@ -23,7 +23,7 @@ public enum ConfigType {
         this.noun = noun;
     }
 
-    /** How a sentence names a value of this type. */
+    /** The phrase for this type in error messages. */
     public String noun() {
         return noun;
     }

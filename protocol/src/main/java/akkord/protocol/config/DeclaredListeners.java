@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listeners that a node's settings name, without those of Kafka's controllers, whose place the cluster port has. Every method throws
- * {@link IllegalArgumentException}, with a sentence, where the settings do not go together.
+ * The listeners in a node's settings, except Kafka's controller listeners, which the cluster port replaces. Every
+ * method throws {@link IllegalArgumentException} if the settings are inconsistent.
  */
 public final class DeclaredListeners {
 
@@ -39,7 +39,7 @@ public final class DeclaredListeners {
         return named(addresses("advertised.listeners"), name);
     }
 
-    /** Of all listeners, the inter-broker listener first. */
+    /** The names of all listeners, the inter-broker listener first. */
     public List<String> names() {
         return Stream.concat(Stream.of(interBroker()), bound().stream().map(ListenerAddress::name))
                 .distinct()

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Settings of groups must lie between bounds that nodes have for them, and fit each other. What a group calls
- * {@code share.delivery.count.limit} a node calls {@code group.share.delivery.count.limit}, and its bounds
- * {@code group.share.min.delivery.count.limit} and {@code ...max...}; some have only one of them.
+ * Checks group settings against the node's bounds and against each other. The group setting {@code
+ * share.delivery.count.limit} corresponds to the node setting {@code group.share.delivery.count.limit}, whose bounds
+ * are {@code group.share.min.delivery.count.limit} and {@code ...max...}. Some settings have only one bound.
  */
 final class GroupBounds {
 
@@ -37,7 +37,11 @@ final class GroupBounds {
 
     private GroupBounds() {}
 
-    /** Of a node's settings. @param settings each of which is right for itself */
+    /**
+     * Checks a node's settings.
+     *
+     * @param settings each must be valid on its own
+     */
     static List<String> problems(Map<String, String> settings) {
         return problems("group.", name -> {
             ConfigKey key = BrokerConfigSchema.key(name).orElseThrow();
@@ -45,7 +49,11 @@ final class GroupBounds {
         });
     }
 
-    /** Of a group's own settings, which go before the node's. @param own each of which is right for itself */
+    /**
+     * Checks a group's own settings, which override the node's.
+     *
+     * @param own each must be valid on its own
+     */
     static List<String> problems(Map<String, String> own, BrokerSettings node) {
         return problems("", name -> {
             String set = own.get(name);
@@ -54,7 +62,7 @@ final class GroupBounds {
         });
     }
 
-    /** @param prefix of what is looked at; bounds are the node's always */
+    /** @param prefix the prefix of the settings to check; the bounds are always the node's */
     private static List<String> problems(String prefix, UnaryOperator<String> text) {
         List<String> problems = new ArrayList<>();
         for (String kind : KINDS) {
@@ -99,7 +107,7 @@ final class GroupBounds {
         return isBound(least) ? Math.max(node.integer(least), clamped) : clamped;
     }
 
-    /** As {@link #clamped}, of any setting of a node. */
+    /** Like {@link #clamped}, for any node setting. */
     static String clampedOfNode(String name, String text, BrokerSettings node) {
         for (String kind : KINDS)
             for (String what : BOUNDED.getOrDefault(kind, List.of()))
@@ -108,7 +116,10 @@ final class GroupBounds {
         return text;
     }
 
-    /** What a count is bounded by is not called one again: {@code num.standby.replicas} by {@code max.standby.replicas}. */
+    /**
+     * The name of a bound. It drops {@code num.}: {@code num.standby.replicas} is bounded by {@code
+     * max.standby.replicas}.
+     */
     private static String bound(String kind, String which, String what) {
         String bounded = what.startsWith(COUNT) ? what.substring(COUNT.length()) : what;
         return "group." + kind + "." + which + "." + bounded;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The settings of one group: its own over those of the node that reads them. What lies outside of the node's bounds, since
- * these have changed, counts as the bound.
+ * The settings of one group: its own, over those of the node that reads them. A value outside the node's current bounds
+ * is clamped to them.
  *
  * @param own valid by {@link GroupConfigSchema#validate} when they were set
  */
@@ -17,7 +17,7 @@ public record GroupConfig(Map<String, String> own, BrokerSettings node) {
         return own.containsKey(name) ? GroupBounds.clamped(name, value, node) : value;
     }
 
-    /** As above, of one that may be large and has no bounds. */
+    /** The long under {@code name}, which has no bounds. */
     public long number(String name) {
         return ((Number) value(name)).longValue();
     }

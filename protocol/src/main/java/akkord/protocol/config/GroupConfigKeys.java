@@ -9,7 +9,7 @@ import static akkord.protocol.config.ConfigType.STRING;
 
 import java.util.List;
 
-/** The table of settings a single group may have. Those that a node bounds are called as its own, without "group." */
+/** The table of settings that a single group may have. Those with a node setting have its name without "group.". */
 final class GroupConfigKeys {
 
     static final List<ConfigKey> ALL = List.of(

@@ -10,7 +10,7 @@ public interface GroupConfigs {
 
     GroupConfig of(String group);
 
-    /** @param own what was set of the group of that name itself, as the newest image has it */
+    /** @param own returns a group's own settings from the latest metadata image */
     static GroupConfigs over(Supplier<BrokerSettings> node, Function<String, Map<String, String>> own) {
         return group -> new GroupConfig(own.apply(group), node.get());
     }

@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Settings of Apache Kafka's brokers that have no effect here yet. Tools look for them among those of a node, and people's files
- * hold them. They are facts of Kafka, kept in a file beside this class.
+ * Apache Kafka's broker settings that have no effect in Akkord yet. Tools expect them among a node's settings, and
+ * existing configuration files contain them. The list is in a resource beside this class.
  */
 public final class KafkaOnlyKeys {
 
     private static final String FILE = "kafka-only.txt";
 
-    /** Beginnings of names that people complete: of a listener, of a plug-in's own settings, and what was ZooKeeper's. */
+    /** Prefixes with user-defined endings: listeners, plug-ins' own settings, and ZooKeeper's. */
     private static final Pattern OPEN_ENDED =
             Pattern.compile("(listener\\.name|rsm\\.config|rlmm\\.config|zookeeper|confluent)\\..+");
 

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The names that mean something somewhere, to answer a name that does not with the one that was meant. */
+/** A set of known setting names, used to suggest the intended name for a misspelled one. */
 public final class KnownKeys {
 
     /** Of a longer name only this much is compared, which bounds the work that a hostile name can cause. */
@@ -21,7 +21,7 @@ public final class KnownKeys {
         return names.contains(name);
     }
 
-    /** The known name that {@code name} is most likely a slip of; nothing when none is similar. */
+    /** The known name closest to {@code name}; empty if none is similar. */
     public Optional<String> nearest(String name) {
         int tolerated = Math.max(2, Math.min(name.length(), COMPARED_CHARS_MAX) / 3);
         return names.stream()

@@ -5,7 +5,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A node's settings as one listener sees them: what has its prefix {@code listener.name.NAME.} comes before what has none. */
+/**
+ * A node's settings as one listener sees them: those with its prefix {@code listener.name.NAME.} override the others.
+ */
 public final class ListenerConfig {
 
     private final BrokerSettings node;
@@ -18,7 +20,7 @@ public final class ListenerConfig {
         this.prefixes = prefixes;
     }
 
-    /** @param names of the listener, and then of one whose settings it takes where it has none */
+    /** @param names the listener's name, then that of a listener whose settings it falls back to */
     public static ListenerConfig of(BrokerSettings node, String... names) {
         return new ListenerConfig(
                 node,
@@ -26,7 +28,7 @@ public final class ListenerConfig {
                 Stream.of(names).map(name -> "listener.name." + name + ".").toList());
     }
 
-    /** Before those comes what names the mechanism, too: {@code listener.name.NAME.plain.}. */
+    /** A view that also honours the mechanism's prefix, with precedence: {@code listener.name.NAME.plain.}. */
     public ListenerConfig ofMechanism(String mechanism) {
         return new ListenerConfig(
                 node,
@@ -36,12 +38,12 @@ public final class ListenerConfig {
                         .toList());
     }
 
-    /** Of the listener, and then of one whose settings it takes where it has none. */
+    /** The listener's name, then that of a listener whose settings it falls back to. */
     public List<String> names() {
         return names;
     }
 
-    /** Only what is set with a prefix. */
+    /** The value that is set with a listener prefix; null if there is none. */
     public @Nullable String own(String name) {
         List<String> given = node.prefixedNames();
         for (String prefix : prefixes)
@@ -56,7 +58,7 @@ public final class ListenerConfig {
         return text == null ? null : text.strip();
     }
 
-    /** Of a setting that has a default. */
+    /** The value of a setting that has a default. */
     public String required(String name) {
         return Objects.requireNonNull(text(name), name);
     }

@@ -3,10 +3,10 @@ package akkord.protocol.config;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A node's settings as they are now: those of its file, under what was set for all nodes, under what was set for it. */
+/** A node's current settings: its file, overridden by the dynamic settings for all nodes, and then by its own. */
 public final class LiveSettings {
 
-    /** What is set under this id is set for all nodes. */
+    /** The node id under which the settings for all nodes are stored. */
     public static final int ALL_NODES = -1;
 
     private final int nodeId;
@@ -20,7 +20,7 @@ public final class LiveSettings {
         this.now = file;
     }
 
-    /** What the node was started with. */
+    /** The settings that the node was started with. */
     public BrokerSettings file() {
         return file;
     }

@@ -1,6 +1,6 @@
 package akkord.protocol.config;
 
-/** What a listener asks of connections, by Kafka's names. */
+/** A listener's security protocol, by Kafka's names. */
 public enum SecurityProtocol {
     PLAINTEXT,
     SSL,

@@ -1,6 +1,6 @@
 package akkord.protocol.config;
 
-/** Whose clock a record's timestamp is. */
+/** Whether a record's timestamp comes from the producer or the broker. */
 public enum TimestampType {
     CREATE_TIME("CreateTime"),
     LOG_APPEND_TIME("LogAppendTime");

@@ -37,9 +37,9 @@ public final class TopicConfigSchema {
     }
 
     /**
-     * What is in effect: {@code overrides} over the node's defaults.
+     * The effective settings: {@code overrides} over the node's defaults.
      *
-     * @throws IllegalArgumentException when {@link #validate} would refuse {@code overrides}
+     * @throws IllegalArgumentException if {@link #validate} would refuse {@code overrides}
      */
     public static TopicSettings resolve(Map<String, String> overrides, BrokerSettings node) {
         return new TopicSettingsReader(overrides, node).read();
@@ -58,7 +58,7 @@ public final class TopicConfigSchema {
         return key == null ? Optional.of(NAMES.sentence("topic setting", name)) : key.whyNot(value);
     }
 
-    /** Bounds that only make sense together, and what is not offered. */
+    /** Checks settings that constrain each other, and unsupported features. */
     private static Optional<String> contradiction(Map<String, String> overrides) {
         if ("true"
                 .equalsIgnoreCase(

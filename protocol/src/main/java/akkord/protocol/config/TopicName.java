@@ -4,7 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import java.util.Optional;
 
-/** What a topic may be called. */
+/** The rules for topic names. */
 public final class TopicName {
 
     /** Leaves room, in a folder's name of at most 255, for a partition number. */
@@ -29,10 +29,7 @@ public final class TopicName {
                 .findFirst();
     }
 
-    /**
-     * Two names are the same up to '.' and '_' when this is: names of metrics write both as '_', so such topics
-     * cannot live side by side.
-     */
+    /** Topics with the same collision key cannot coexist, since metric names write both '.' and '_' as '_'. */
     public static String collisionKey(String name) {
         return name.replace('.', '_');
     }

@@ -1,8 +1,8 @@
 package akkord.protocol.config;
 
 /**
- * What is in effect for one topic on one node: the topic's own settings over the node's defaults. Sizes in
- * bytes, times in milliseconds; {@link TopicConfigSchema#resolve} makes it.
+ * The effective settings of one topic on one node: the topic's own over the node's defaults, from {@link
+ * TopicConfigSchema#resolve}. Sizes are in bytes, times in milliseconds.
  *
  * @param retentionMillis -1: forever
  * @param retentionBytes per partition; negative: no limit

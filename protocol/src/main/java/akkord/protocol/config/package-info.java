@@ -1,7 +1,7 @@
 /**
- * What can be set: the schema of every topic, broker and group setting under Kafka's names, and the typed values that
- * result. Pure: reads a parsed configuration or a map of strings, no files, no actors. Knows
- * {@code akkord.protocol.domain}; everything else may know it.
+ * The schema of every topic, broker and group setting under Kafka's names, and the resulting typed values. Reads a
+ * parsed configuration or a map of strings, and uses no actors. Knows {@code akkord.protocol.domain}; every other
+ * package may know it.
  */
 @NullMarked
 package akkord.protocol.config;

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the controller understands. Requests hold several topics because Kafka's do; each is answered for itself. */
+/** The controller's commands. As in Kafka, a request may hold several topics, and each gets its own result. */
 public sealed interface ControllerCommand extends ControllerMessage {
 
-    /** Is answered. */
+    /** A command that has a reply. */
     sealed interface Question<R> extends ControllerCommand {
 
         ActorRef<R> replyTo();
@@ -48,7 +48,7 @@ public sealed interface ControllerCommand extends ControllerMessage {
 
     record DeleteTopics(List<TopicRef> topics, ActorRef<TopicResults> replyTo) implements Question<TopicResults> {}
 
-    /** Which of these topics are known to have been deleted, so that nobody needs their records any more. */
+    /** Asks which of these topics are known to have been deleted, so that their logs can be removed. */
     record FindDeletedTopics(List<TopicId> topics, ActorRef<DeletedTopics> replyTo)
             implements Question<DeletedTopics> {}
 
@@ -67,8 +67,8 @@ public sealed interface ControllerCommand extends ControllerMessage {
             implements Question<TopicResults> {}
 
     /**
-     * Settings of one topic ({@code topic} set), node ({@code node} set; -1 for all nodes) or group ({@code group} set,
-     * which need not be there).
+     * Changes the settings of one topic ({@code topic} set), node ({@code node} set; -1 for all nodes) or group ({@code
+     * group} set; the group need not exist).
      *
      * @param replaceAll drop every setting that is not named in {@code ops} (the old AlterConfigs)
      */
@@ -79,7 +79,7 @@ public sealed interface ControllerCommand extends ControllerMessage {
             boolean replaceAll,
             List<ConfigOp> ops) {
 
-        /** Of a topic or a node. */
+        /** For a topic or a node. */
         public ConfigChange(@Nullable String topic, @Nullable Integer node, boolean replaceAll, List<ConfigOp> ops) {
             this(topic, node, null, replaceAll, ops);
         }
@@ -104,10 +104,9 @@ public sealed interface ControllerCommand extends ControllerMessage {
             implements Question<StatusReply<String>> {}
 
     /**
-     * News of a registered node from the membership layer; ignored unless {@code incarnation} is the one that is
-     * registered.
+     * A registered node's status from the membership layer. Ignored unless {@code incarnation} is the registered one.
      *
-     * @param silentMillis for how long nothing was heard of it; 0 while it serves, and where nobody knows
+     * @param silentMillis how long the node has been unreachable; 0 while it serves, or if that is unknown
      */
     record ReportNodeStatus(
             int node, String incarnation, NodeStatus status, long silentMillis, ActorRef<StatusReply<Done>> replyTo)
@@ -123,8 +122,8 @@ public sealed interface ControllerCommand extends ControllerMessage {
             implements Question<AlterPartitionsResult> {}
 
     /**
-     * @param newInSyncReplicas among them the leader
-     * @param minInsyncReplicas with fewer in sync the leader commits nothing, as far as it knows
+     * @param newInSyncReplicas must include the leader
+     * @param minInsyncReplicas the leader's current minimum; with fewer replicas in sync it commits nothing
      */
     record IsrChange(
             TopicId topic,
@@ -141,16 +140,16 @@ public sealed interface ControllerCommand extends ControllerMessage {
         }
     }
 
-    /** @param epoch of the node's process that is known to be in sync; -1 to leave out the check */
+    /** @param epoch the node epoch of the process that is known to be in sync; -1 skips the check */
     record InSyncMember(int node, long epoch) {}
 
     /** One outcome for each change, in their order. */
     record AlterPartitionsResult(List<IsrChanged> results) implements ControllerMessage {}
 
     /**
-     * @param image the partition as it is after the change; null where it was refused
-     * @param why FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION: another decision came before;
-     *     INELIGIBLE_REPLICA, INVALID_REQUEST, UNKNOWN_TOPIC_ID: will not be made as long as nothing else changes
+     * @param image the partition after the change; null if it was refused
+     * @param why FENCED_LEADER_EPOCH or INVALID_UPDATE_VERSION if another change came first; INELIGIBLE_REPLICA,
+     *     INVALID_REQUEST or UNKNOWN_TOPIC_ID if a retry would fail until something else changes
      */
     record IsrChanged(
             TopicId topic,
@@ -159,10 +158,10 @@ public sealed interface ControllerCommand extends ControllerMessage {
             @Nullable Refusal why) {}
 
     /**
-     * A node tells what has become of replicas of its own. Answered like {@link AlterPartitions}, one outcome for each
-     * report: the partition as it is by then, recorded for good where the report changed it.
+     * A node reports state changes of its replicas. Answered like {@link AlterPartitions}, with one result per report:
+     * the partition's current state, which is durable if the report changed it.
      *
-     * @param nodeEpoch of the reporting node
+     * @param nodeEpoch the reporting node's epoch
      */
     record ReportReplicas(
             int node, long nodeEpoch, List<ReplicaReport> reports, ActorRef<AlterPartitionsResult> replyTo)
@@ -172,21 +171,26 @@ public sealed interface ControllerCommand extends ControllerMessage {
     record ReplicaReport(TopicId topic, int partition, int leaderEpoch, ReplicaNews news)
             implements ControllerMessage {}
 
-    /** What may become of a replica while its node is up. */
+    /** The state changes of a replica while its node is up. */
     enum ReplicaNews {
         /** Its log can neither be read nor written. */
         OFFLINE,
         /** Nothing more can be written, for example because the disk is full. */
         CANNOT_WRITE,
-        /** Its log was closed and opened again, and everything that counted as stored is there. */
+        /** Its log was reopened without losing any stored record. */
         REOPENED,
-        /** The same, and some of it is not. */
+        /** Its log was reopened, and some stored records are lost. */
         REOPENED_WITH_LOSSES,
-        /** Its log holds what was never written, and is to be copied anew if others have everything. */
+        /** Its log is corrupt, and should be copied again if other replicas have all records. */
         DAMAGED
     }
 
-    /** Elect leaders now. @param partitions empty: all that can be @param unclean also replicas that may lack records */
+    /**
+     * Elects leaders now.
+     *
+     * @param partitions empty for all eligible partitions
+     * @param unclean whether replicas that may lack records can be elected
+     */
     record ElectLeaders(List<TopicPartition> partitions, boolean unclean, ActorRef<PartitionResults> replyTo)
             implements Question<PartitionResults> {}
 
@@ -207,7 +211,7 @@ public sealed interface ControllerCommand extends ControllerMessage {
     /** @param made for each move, in their order @param version the metadata version that shows them */
     record PartitionsMoved(List<Boolean> made, long version) implements ControllerMessage {}
 
-    /** Leaves it to the balancer again where the replicas of a topic are. */
+    /** Lets the balancer place the topic's replicas again. */
     record UnpinTopic(String topic, ActorRef<TopicResults> replyTo) implements Question<TopicResults> {}
 
     /** One outcome for each partition. */
@@ -249,13 +253,13 @@ public sealed interface ControllerCommand extends ControllerMessage {
             implements Question<SecurityResults> {}
 
     /**
-     * One outcome for each thing asked, in its order.
+     * One result for each item of the request, in order.
      *
-     * @param version the metadata version that shows them
-     * @param more further ACLs match: ask again
+     * @param version the metadata version that shows the changes
+     * @param more further ACLs match, so the request should be repeated
      */
     record SecurityResults(List<SecurityResult> results, long version, boolean more) implements ControllerMessage {
-        /** Of a command and of its answer, as estimated: half of a frame between nodes. */
+        /** The limit on the estimated size of a command and of its reply: half a frame between nodes. */
         public static final int BYTES_MAX = 128 << 10;
     }
 
@@ -268,10 +272,10 @@ public sealed interface ControllerCommand extends ControllerMessage {
         }
     }
 
-    /** From now on send {@link MetadataUpdate}s there, beginning with the whole image. */
+    /** Subscribes to {@link MetadataUpdate}s, beginning with the whole image. */
     record Subscribe(int nodeId, ActorRef<MetadataUpdate> subscriber) implements ControllerCommand {}
 
-    /** One outcome for each thing asked, in its order. */
+    /** One result for each item of the request, in order. */
     record TopicResults(List<TopicResult> results) implements ControllerMessage {}
 
     /** @param why null when it was done (or would be, with validateOnly) @param version the metadata version that shows it */

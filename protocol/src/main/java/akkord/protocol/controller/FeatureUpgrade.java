@@ -19,10 +19,13 @@ public final class FeatureUpgrade {
 
     private FeatureUpgrade() {}
 
-    /** Completes when this node uses that level, or could. Fails with a {@link RefusedException}, or as {@link ControllerAccess#ask}. */
+    /**
+     * Completes when this node uses that level or, with {@code validateOnly}, could. Fails with a {@link
+     * RefusedException}, or like {@link ControllerAccess#ask}.
+     */
     public static CompletionStage<?> to(
             int level, boolean validateOnly, MetadataCache metadata, ControllerAccess controller) {
-        // the controller decides; but one of an older version could not even read the question
+        // Checked here too, since a controller of an older version could not deserialize the command.
         MetadataImage image = metadata.image();
         Optional<Refusal> refusal = FeatureLevel.upgradeRefusal(image.nodes().values(), level);
         if (refusal.isPresent()) return CompletableFuture.failedFuture(new RefusedException(refusal.get()));

@@ -8,32 +8,34 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** News of the cluster, from the controller to every node, in order. */
+/** Metadata updates from the controller to every node, in order. */
 public sealed interface MetadataUpdate extends ControllerMessage {
 
     /** The whole image. */
     record Whole(MetadataImage image) implements MetadataUpdate {}
 
     /**
-     * Of an update that is too large for one message; {@link UpdateParts} cuts and joins them.
+     * A part of an update that is too large for one message; {@link UpdateParts} splits and joins them.
      *
-     * @param number from 0; they are sent in order, with nothing between them
-     * @param clusterId of the whole image, given as a delta to nothing; null: the update is a delta
+     * @param number from 0; parts are sent in order, with nothing between them
+     * @param clusterId set if the update is a whole image, encoded as a delta from an empty one; null for a delta
      */
     record Part(int number, boolean last, @Nullable String clusterId, Delta delta) implements MetadataUpdate {}
 
     /** A {@link Part} on its way to another node, see {@link UpdatePacking}. */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares them
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Packed(int serializer, String manifest, byte[] bytes) implements MetadataUpdate {}
 
     /**
-     * What changed from {@code version - 1} to {@code version}; a node that holds another version asks for
-     * the whole with {@link ControllerCommand.Subscribe}.
+     * The changes from {@code version - 1} to {@code version}. A node that holds another version requests the whole
+     * image with {@link ControllerCommand.Subscribe}.
      *
-     * @param topics new or changed, whole @param deletedTopics by name @param nodes new or changed
-     * @param nodeConfig new or changed, whole; an empty map: none is set any more
+     * @param topics new or changed, whole
+     * @param deletedTopics by name
+     * @param nodes new or changed
+     * @param nodeConfig new or changed, whole; an empty map removes all of a node's settings
      * @param groupConfig the same, by group; an older Akkord sends none
-     * @param security of users, ACLs and quotas; an older Akkord sends none
+     * @param security changes of users, ACLs and quotas; an older Akkord sends none
      */
     record Delta(
             long version,

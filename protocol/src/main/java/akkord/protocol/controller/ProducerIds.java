@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 /** Hands out producer ids of blocks that the controller gives to this node; one request for a block at a time. Any thread. */
 public final class ProducerIds {
 
-    /** Producers that may wait for a block; more are told to come again. */
+    /** The most producers that may wait for a block; further ones get a retriable error. */
     private static final int WAITING_MAX = 10_000;
 
     private final int nodeId;
@@ -30,7 +30,7 @@ public final class ProducerIds {
         this.controller = controller;
     }
 
-    /** An id that nobody had before. Fails with {@link RefusedException}, or when no controller answers. */
+    /** Returns an unused id. Fails with {@link RefusedException}, or if the controller does not answer. */
     public CompletionStage<Long> next() {
         CompletableFuture<Long> id = new CompletableFuture<>();
         boolean ask;

@@ -9,9 +9,9 @@ import akkord.protocol.controller.MetadataUpdate.Packed;
 import akkord.protocol.controller.MetadataUpdate.Part;
 
 /**
- * Turns the parts of large updates into bytes and back where they are sent and taken. The threads that carry messages between nodes
- * would do it otherwise, one of them on a machine of two cores: for seconds with a hundred thousand topics, while nodes hear nothing of
- * each other and take one another for dead.
+ * Serializes the parts of large updates in the sender and deserializes them in the receiver. Otherwise the remoting
+ * threads would do it, and a two-core machine has only one. With a hundred thousand topics that blocks heartbeats for
+ * seconds, and nodes take each other for dead.
  */
 public final class UpdatePacking {
 

@@ -19,21 +19,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts what is too large for one message between nodes, such as the image of a hundred thousand topics, and joins it again.
- * A part that was lost leaves its update unfinished, which shows in the version. Not for more than one thread.
+ * Splits an update that is too large for one message, such as an image of a hundred thousand topics, and joins it
+ * again. A lost part leaves its update incomplete, which shows as a gap in the versions. Not thread-safe.
  */
 public final class UpdateParts {
 
-    /** Of a part, as estimated, which is more than it takes: half of what a large frame holds unless that was set. */
+    /** The limit on a part's size, which is overestimated: half the default size of a large frame. */
     public static final int PART_BYTES_MAX = 1 << 20;
 
-    /** So many partitions of a topic stay together. */
+    /** A topic is split into runs of this many partitions. */
     private static final int PARTITIONS_TOGETHER = 2_000;
 
     private List<Delta> parts = new ArrayList<>();
     private @Nullable Part latest;
 
-    /** The update itself where it is small enough. */
+    /** Splits an update into parts, or returns the update itself if it is small enough. */
     public static List<MetadataUpdate> cut(MetadataUpdate update, int partBytesMax) {
         if (update instanceof Part) return List.of(update);
         String clusterId = update instanceof Whole whole ? whole.image().clusterId() : null;
@@ -52,7 +52,7 @@ public final class UpdateParts {
     public @Nullable MetadataUpdate join(Part part) {
         if (part.number() == 0) parts = new ArrayList<>();
         else if (!follows(part)) {
-            // nor does any that comes now belong to what was begun
+            // A part is missing: ignore the remaining parts of this update.
             latest = null;
             return null;
         }
@@ -126,7 +126,7 @@ public final class UpdateParts {
                 SecurityImage.of(all.security()));
     }
 
-    /** One update on its way into parts. */
+    /** Splits one update into parts. */
     private static final class Cutting {
 
         private final int partBytesMax;

@@ -1,4 +1,4 @@
-/** How the cluster's controller is spoken to. */
+/** The messages and the access interface of the cluster's controller. */
 @NullMarked
 package akkord.protocol.controller;
 

@@ -8,22 +8,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** How nodes tell each other a list that may be long: in parts that fit a message, in the order of the names. */
+/** Pages a long list between nodes, ordered by name, in parts that fit a message. */
 public final class ListParts {
 
     private static final int BYTES_MAX = 128 << 10;
 
-    /** Of an entry besides its name. */
+    /** The estimated size of an entry without its name. */
     private static final int ENTRY_BYTES = 160;
 
     private static final int CHAR_BYTES_MAX = 3;
 
     private ListParts() {}
 
-    /** @param more whether there is something behind it */
+    /** @param more whether further parts follow */
     public record Part<T>(List<T> entries, boolean more) {}
 
-    /** @param after the last name of the part before; empty: there was none */
+    /** @param after the last name of the previous part; empty for the first part */
     public static <T> Part<T> of(Collection<T> all, Function<T, String> name, String after) {
         List<T> left = all.stream()
                 .filter(each -> after.isEmpty() || name.apply(each).compareTo(after) > 0)
@@ -35,7 +35,7 @@ public final class ListParts {
         return new Part<>(List.copyOf(left.subList(0, count)), count < left.size());
     }
 
-    /** @param question asks for the part behind a name */
+    /** @param question requests the part after the given name */
     public static <T> CompletionStage<List<T>> all(
             Function<String, CompletionStage<Part<T>>> question, Function<T, String> name) {
         return behind("", List.of(), question, name);

@@ -1,4 +1,4 @@
-/** The words of the field that every module uses: topics, partitions, errors. Plain values; knows nothing else of Akkord. */
+/** The basic types that every module uses: topics, partitions, errors. Plain values; knows nothing else of Akkord. */
 @NullMarked
 package akkord.protocol.domain;
 

@@ -3,13 +3,12 @@ package akkord.protocol.event;
 import java.util.Map;
 
 /**
- * One line of the story the cluster log tells.
+ * One line of the cluster log.
  *
- * @param timestampMillis when
- * @param node where it was seen
+ * @param node the node that observed the event
  * @param kind for example {@code leader-elected}; see cluster.proto
- * @param message the line
- * @param details key-values: to which topic, partition, node it happened
+ * @param message the text of the line
+ * @param details the affected topic, partition or node, as keys and values
  */
 public record ClusterEvent(long timestampMillis, int node, String kind, String message, Map<String, String> details) {
 

@@ -1,4 +1,4 @@
-/** What the cluster log tells: one event a line, the same in the log and on the gRPC stream. */
+/** The cluster log: one line per event, the same in the log and on the gRPC stream. */
 @NullMarked
 package akkord.protocol.event;
 

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What Kafka's consumers tell each other through the coordinator (protocol type {@code consumer}): subscriptions and
- * assignments. Layout: KIP-415, {@code ConsumerProtocolSubscription} and {@code ConsumerProtocolAssignment}, of which
- * every later version begins as the earlier ones do. Bytes that are something else are taken for nothing.
+ * Encodes and decodes the subscriptions and assignments that Kafka's consumers exchange through the coordinator
+ * (protocol type {@code consumer}). Layout: KIP-415, {@code ConsumerProtocolSubscription} and {@code
+ * ConsumerProtocolAssignment}; later versions only append fields. Malformed bytes decode as empty.
  */
 public final class ConsumerBytes {
 
@@ -30,7 +30,7 @@ public final class ConsumerBytes {
 
     private ConsumerBytes() {}
 
-    /** What its member reads; empty also where that cannot be read: see {@link #saysTopics}. */
+    /** The subscribed topics; also empty if the bytes are malformed (see {@link #saysTopics}). */
     public static Set<String> topics(byte[] subscription) {
         Set<String> topics = new LinkedHashSet<>();
         try {
@@ -43,7 +43,7 @@ public final class ConsumerBytes {
         return topics;
     }
 
-    /** Whether {@link #topics} are all that its member reads. An assignor of a client's own may use bytes of its own. */
+    /** Whether {@link #topics} can be trusted. A client's custom assignor may use its own format. */
     public static boolean saysTopics(byte[] subscription) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(subscription);
@@ -55,7 +55,7 @@ public final class ConsumerBytes {
         }
     }
 
-    /** Whether these are a subscription at all, as far as they are looked at. */
+    /** Whether the bytes are a well-formed subscription, up to the owned partitions. */
     public static boolean isSubscription(byte[] subscription) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(subscription);
@@ -70,7 +70,7 @@ public final class ConsumerBytes {
         }
     }
 
-    /** Whether an assignor tells its member more than what to read, or something that cannot be read. */
+    /** Whether the assignment has user data or is malformed. */
     public static boolean hasUserData(byte[] assignment) {
         if (assignment.length == 0) return false;
         try {
@@ -83,7 +83,7 @@ public final class ConsumerBytes {
         }
     }
 
-    /** What a member that joins still holds on to; members of eager protocols give everything up before. */
+    /** The partitions that a joining member still owns. With an eager protocol it has revoked them all. */
     public static List<TopicPartition> owned(byte[] subscription) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(subscription);
@@ -108,7 +108,7 @@ public final class ConsumerBytes {
         }
     }
 
-    /** What a member wants to read, owning nothing yet. */
+    /** Encodes a subscription without owned partitions. */
     public static byte[] subscription(Collection<String> topics) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -122,7 +122,7 @@ public final class ConsumerBytes {
         return bytes.toByteArray();
     }
 
-    /** What a member is to read. */
+    /** Encodes an assignment. */
     public static byte[] assignment(Collection<TopicPartition> partitions) {
         Map<String, List<Integer>> byTopic = new TreeMap<>();
         for (TopicPartition partition : partitions)

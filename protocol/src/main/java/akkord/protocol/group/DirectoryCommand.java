@@ -4,31 +4,32 @@ import akka.actor.typed.ActorRef;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the directory of groups understands: groups tell it of themselves, whoever asks for a list is told of them. */
+/** The commands of the group directory. Groups announce themselves to it, and it answers list requests. */
 public sealed interface DirectoryCommand extends GroupMessage {
 
     /**
-     * @param listing phase DEAD: the group is no more
-     * @param sweepAtMillis when the group must be asked to look after its offsets, if it has not been heard of
-     *     until then; Long.MAX_VALUE: never
+     * @param listing the phase DEAD removes the group
+     * @param sweepAtMillis when to ask the group to expire offsets, unless it announces itself again before;
+     *     Long.MAX_VALUE for never
      */
     record Announce(GroupListing listing, long sweepAtMillis, ActorRef<Announced> replyTo)
             implements DirectoryCommand {}
 
-    /** It will not be forgotten. */
+    /** Confirms that the announcement is stored. */
     record Announced(GroupListing listing) implements GroupMessage {}
 
     /**
-     * Asks for a part of the list ({@link akkord.protocol.domain.ListParts}).
+     * Requests a part of the list ({@link akkord.protocol.domain.ListParts}).
      *
-     * @param after the last group of the part before, empty for the first; null: all at once, as older builds ask
+     * @param after the last group of the previous part, empty for the first; null for the whole list, as older builds
+     *     request it
      */
     record ListGroups(@Nullable String after, ActorRef<Groups> replyTo) implements DirectoryCommand {}
 
-    /** @param more whether there are others behind these */
+    /** @param more whether further parts follow */
     record Groups(List<GroupListing> groups, boolean more) implements GroupMessage {}
 
-    /** Ask the groups to look after their offsets whose time has come. */
+    /** Asks the groups whose sweep is due to expire their offsets. */
     record SweepDue(long nowMillis) implements DirectoryCommand {}
 
     /** The shard moves elsewhere. */

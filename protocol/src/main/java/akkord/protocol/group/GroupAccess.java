@@ -10,15 +10,15 @@ import java.util.function.Function;
 public interface GroupAccess {
 
     /**
-     * Sends the command to the coordinator of {@code group} and completes with its answer. Fails with {@link
-     * akkord.protocol.domain.RefusedException} NOT_COORDINATOR when none has answered in time, or the node that may
-     * have been asked is gone: what was asked may or may not have been done.
+     * Sends the command to the coordinator of {@code group} and completes with its reply. Fails with {@link
+     * akkord.protocol.domain.RefusedException} NOT_COORDINATOR after a timeout, or if the node that may have received
+     * it is gone; the command may or may not have been executed then.
      *
-     * @param atMost how long the answer may take
+     * @param atMost the timeout
      */
     <R> CompletionStage<R> ask(String group, Duration atMost, Function<ActorRef<R>, GroupCommand> command);
 
-    /** As above, for what is answered at once. */
+    /** The same with the default timeout, for commands that are answered at once. */
     <R> CompletionStage<R> ask(String group, Function<ActorRef<R>, GroupCommand> command);
 
     /** Sends the command, which may be lost, to the coordinator of {@code group}. */
@@ -27,7 +27,7 @@ public interface GroupAccess {
     /** Every group of the cluster, in no order. Fails as {@link #ask}. */
     CompletionStage<List<GroupListing>> list();
 
-    /** Of these, the groups that this node coordinates: the lists of all nodes together have each group once. */
+    /** The groups that this node coordinates. The lists of all nodes together contain each group once. */
     CompletionStage<List<GroupListing>> listHere();
 
     /**

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the coordinator of a group understands. */
+/** The commands of a group's coordinator. */
 public sealed interface GroupCommand extends GroupMessage {
 
     record Join(GroupRequest.Join request, ActorRef<GroupReply.Joined> replyTo) implements GroupCommand {}
@@ -30,11 +30,11 @@ public sealed interface GroupCommand extends GroupMessage {
             implements GroupCommand {}
 
     /**
-     * As {@link CommitOffsets}, but the offsets count when the transaction is committed. The group itself asks the producer's
-     * coordinator to which transaction they belong, once it has them: what comes late is refused, however long it was on its
-     * way, and though the group was deleted or moved meanwhile.
+     * Like {@link CommitOffsets}, but the offsets take effect when the transaction commits. After receiving them, the
+     * group asks the transaction coordinator which transaction they belong to. So a late commit is refused however long
+     * it was delayed, even if the group was deleted or moved meanwhile.
      *
-     * @param epoch of the producer
+     * @param epoch the producer's epoch
      */
     record CommitInTransaction(
             GroupRequest.CommitOffsets request,
@@ -44,7 +44,7 @@ public sealed interface GroupCommand extends GroupMessage {
             ActorRef<GroupReply.OffsetsCommitted> replyTo)
             implements GroupCommand {}
 
-    /** Answered when what was committed in the transaction counts, or is forgotten; also if that was so before. */
+    /** Applies or discards the transaction's pending offsets. Idempotent; answered once that is done. */
     record EndTransaction(TransactionMarker marker, ActorRef<GroupReply.TransactionEnded> replyTo)
             implements GroupCommand {}
 
@@ -64,9 +64,9 @@ public sealed interface GroupCommand extends GroupMessage {
     record DescribeSharers(ActorRef<GroupReply.ConsumersDescribed> replyTo) implements GroupCommand {}
 
     /**
-     * Asks of which partitions the share group keeps state.
+     * Asks for which partitions the share group keeps state.
      *
-     * @param only about this one, so that the answer is small; null: about all
+     * @param only limits the reply to this partition; null for all
      */
     record DescribeShares(@Nullable TopicIdPartition only, ActorRef<GroupReply.SharesDescribed> replyTo)
             implements GroupCommand {
@@ -86,14 +86,17 @@ public sealed interface GroupCommand extends GroupMessage {
 
     record DescribeStreams(ActorRef<StreamsDescribed> replyTo) implements GroupCommand {}
 
-    /** What has come of topics that were to be made for the streams group. @param refused why not, by name */
+    /**
+     * The result of creating the streams group's internal topics.
+     *
+     * @param refused the error for each topic that was not created
+     */
     record TopicsMade(Map<String, String> refused) implements GroupCommand {}
 
     record Delete(ActorRef<GroupReply.Deleted> replyTo) implements GroupCommand {}
 
     /**
-     * A client has closed the connection on which it was heard of these. They may be heard of on another one by now, or may
-     * have left; nobody waits for an answer.
+     * The connection that these members last used has closed. They may have reconnected or left since. Has no reply.
      */
     record ConnectionClosed(List<String> memberIds) implements GroupCommand {}
 
@@ -110,10 +113,14 @@ public sealed interface GroupCommand extends GroupMessage {
         }
     }
 
-    /** Look after what is kept: offsets may have come of age. @param atMillis when that was found */
+    /**
+     * Expires old offsets.
+     *
+     * @param atMillis when the sweep was found to be due
+     */
     record Sweep(long atMillis) implements GroupCommand {}
 
-    /** The shard moves elsewhere, or nobody has asked for long. */
+    /** The shard moves elsewhere, or the group has been idle for long. */
     enum Stop implements GroupCommand {
         STOP
     }

@@ -4,7 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import org.jspecify.annotations.Nullable;
 
-/** What a group may be called: anything, but not at any length, since actors and the journal are called after it. */
+/** The rules for group names. Only the length is limited, since the name is part of actor names and persistence ids. */
 public final class GroupName {
 
     private static final int CHARS_MAX = 4_096;

@@ -1,20 +1,20 @@
 package akkord.protocol.group;
 
-/** Where a group stands; {@link #text} is what Kafka calls it. */
+/** The state of a group; {@link #text} is Kafka's name for it. */
 public enum GroupPhase {
     /** It has no members; it may have offsets. */
     EMPTY("Empty"),
     /** Members join; the next generation begins when all have. */
     PREPARING_REBALANCE("PreparingRebalance"),
-    /** A generation has begun; its leader is to say who gets what. */
+    /** A generation has begun and waits for its leader's assignment. */
     COMPLETING_REBALANCE("CompletingRebalance"),
-    /** Of groups whose coordinator assigns: members are yet to learn what they have, or to give up what is another's. */
+    /** With server-side assignment: members have yet to receive their assignment, or to revoke partitions. */
     RECONCILING("Reconciling"),
-    /** Of a streams group: topics that the application needs are missing, or do not fit. */
+    /** For a streams group: topics that the application needs are missing or do not match. */
     NOT_READY("NotReady"),
-    /** Of a streams group: members wait for tasks, since more may come. */
+    /** For a streams group: the assignment of tasks is delayed, since more members may join. */
     ASSIGNING("Assigning"),
-    /** Every member can learn what it has; in the consumer protocol, has learnt it. */
+    /** Every member's assignment is available; in the consumer protocol, it has been delivered. */
     STABLE("Stable"),
     /** There is no such group. */
     DEAD("Dead");

@@ -7,13 +7,13 @@ import akkord.protocol.metadata.MetadataImage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a group's coordinator answers. {@code why} is null when what was asked for was done. */
+/** The replies of a group's coordinator. {@code why} is null on success. */
 public sealed interface GroupReply extends GroupMessage {
 
     /**
-     * @param memberId given by the coordinator; with MEMBER_ID_REQUIRED the one to ask again under
-     * @param members of the generation, for its leader only
-     * @param skipAssignment the leader need not assign anything: nothing has changed
+     * @param memberId assigned by the coordinator; with MEMBER_ID_REQUIRED, the id to join again with
+     * @param members the generation's members, for its leader only
+     * @param skipAssignment the leader need not compute an assignment, since nothing has changed
      */
     record Joined(
             @Nullable Refusal why,
@@ -49,10 +49,10 @@ public sealed interface GroupReply extends GroupMessage {
     record HeartbeatSeen(@Nullable Refusal why) implements GroupReply {}
 
     /**
-     * To a member of a group whose coordinator assigns.
+     * The heartbeat response in a group with server-side assignment.
      *
-     * @param heartbeatIntervalMillis when to say something at the latest
-     * @param assignment what the member may read; null: as it was told before
+     * @param heartbeatIntervalMillis the longest time until the next heartbeat
+     * @param assignment the partitions that the member may read; null if unchanged
      */
     record ConsumerHeartbeatSeen(
             @Nullable Refusal why,
@@ -75,14 +75,14 @@ public sealed interface GroupReply extends GroupMessage {
             @Nullable String instanceId,
             @Nullable Refusal why) {}
 
-    /** @param refusals by the place of the offset in the request; null where it was kept */
+    /** @param refusals by the offset's index in the request; null where it was committed */
     record OffsetsCommitted(List<@Nullable Refusal> refusals) implements GroupReply {}
 
     record TransactionEnded(@Nullable Refusal why) implements GroupReply {}
 
     /**
-     * @param offsets only of partitions that have one
-     * @param pending what may take their place when transactions end, if that was asked for; null: nothing
+     * @param offsets only for partitions that have one
+     * @param pending the offsets of open transactions, if they were requested; null if there are none
      */
     record OffsetsFetched(
             @Nullable Refusal why,
@@ -114,7 +114,7 @@ public sealed interface GroupReply extends GroupMessage {
     /** @param refusals by the place of the partition in the request; empty when all are refused by {@code why} */
     record OffsetsDeleted(@Nullable Refusal why, List<@Nullable Refusal> refusals) implements GroupReply {}
 
-    /** @param protocol null while none is agreed on */
+    /** @param protocol null until a protocol has been chosen */
     record Described(
             GroupType type,
             GroupPhase phase,
@@ -125,9 +125,9 @@ public sealed interface GroupReply extends GroupMessage {
             implements GroupReply {}
 
     /**
-     * A group whose coordinator assigns: of the consumer protocol, or a share group.
+     * Describes a group with server-side assignment: a consumer-protocol group or a share group.
      *
-     * @param why GROUP_ID_NOT_FOUND also where it is of another type than was asked for
+     * @param why GROUP_ID_NOT_FOUND also if the group has another type than requested
      */
     record ConsumersDescribed(
             @Nullable Refusal why, GroupPhase phase, int epoch, String assignor, List<DescribedConsumer> members)
@@ -139,9 +139,9 @@ public sealed interface GroupReply extends GroupMessage {
     }
 
     /**
-     * @param assigned what it has, or is to give up
-     * @param target what it is to have
-     * @param classic whether it goes on by the classic protocol
+     * @param assigned the partitions that the member owns, including those it must revoke
+     * @param target its target assignment
+     * @param classic whether it uses the classic protocol
      */
     record DescribedConsumer(
             String memberId,
@@ -156,7 +156,7 @@ public sealed interface GroupReply extends GroupMessage {
             List<TopicIdPartitions> target,
             boolean classic) {}
 
-    /** @param metadata empty unless the group is stable, as {@code assignment} */
+    /** @param metadata empty unless the group is stable, like {@code assignment} */
     record DescribedMember(
             String memberId,
             @Nullable String instanceId,
@@ -166,8 +166,8 @@ public sealed interface GroupReply extends GroupMessage {
             byte[] assignment) {}
 
     /**
-     * @param partitions of which the share group keeps state; some may never have been read
-     * @param later of the one partition that was asked for: its topic got it when the group knew the topic already
+     * @param partitions those for which the share group keeps state; some may never have been read
+     * @param later whether the one requested partition was added to its topic after the group already knew the topic
      */
     record SharesDescribed(@Nullable Refusal why, GroupPhase phase, List<TopicIdPartitions> partitions, boolean later)
             implements GroupReply {

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is asked of a group's coordinator. Bytes are the members' own and not looked at, but for the log's story. */
+/** The requests to a group's coordinator. Byte arrays are the members' own data, and are decoded only for logging. */
 public sealed interface GroupRequest {
 
     /**
-     * @param memberId empty: a new member
+     * @param memberId empty for a new member
      * @param instanceId set by static members, which keep their place while they restart
-     * @param needsMemberId whether a new member must ask again under the id it is given, before it counts
-     * @param skipsAssignment whether a leader can be told that there is nothing to assign
-     * @param reason why, in the client's words
+     * @param needsMemberId whether a new member must join again with its assigned id before it counts
+     * @param skipsAssignment whether the client supports being told, as leader, to skip the assignment
+     * @param reason the client's reason for joining
      */
     record Join(
             String memberId,
@@ -34,7 +34,7 @@ public sealed interface GroupRequest {
             String reason)
             implements GroupRequest {
 
-        /** The same of the member of that id. */
+        /** A copy with this member id. */
         public Join as(String id) {
             return new Join(
                     id,
@@ -51,7 +51,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** @param metadata what the member wants, in the protocol's words */
+    /** @param metadata the member's subscription, in the protocol's own format */
     record MemberProtocol(String name, byte[] metadata) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -67,8 +67,8 @@ public sealed interface GroupRequest {
     }
 
     /**
-     * @param protocolType null: not said
-     * @param protocol null: not said
+     * @param protocolType null if the client sent none
+     * @param protocol null if the client sent none
      * @param assignments by member id; from the leader only
      */
     record Sync(
@@ -83,15 +83,15 @@ public sealed interface GroupRequest {
     record Heartbeat(String memberId, @Nullable String instanceId, int generation) implements GroupRequest {}
 
     /**
-     * A member by the consumer protocol (KIP-848) is there, joins or leaves. Null where it says nothing new.
+     * A heartbeat, join or leave in the consumer protocol (KIP-848). Null fields are unchanged.
      *
      * @param memberId chosen by the member; never empty
-     * @param memberEpoch the one it is in, or one of the constants here
-     * @param rebalanceTimeoutMillis how long it may take to give partitions up; -1: as before
-     * @param regex topics whose whole names match, in RE2's syntax; empty: none
-     * @param assignor which one of the coordinator's it would like
-     * @param owned what it reads
-     * @param subject whose ACLs say which topics its expression may find; null: all
+     * @param memberEpoch the member's current epoch, or one of this record's constants
+     * @param rebalanceTimeoutMillis how long the member may take to revoke partitions; -1 if unchanged
+     * @param regex subscribes to the topics whose whole name matches, in RE2's syntax; empty for none
+     * @param assignor the preferred server-side assignor
+     * @param owned the partitions that the member owns
+     * @param subject its ACLs limit the topics that the expression matches; null for no limit
      */
     record ConsumerHeartbeat(
             String memberId,
@@ -110,7 +110,7 @@ public sealed interface GroupRequest {
             AclSubject subject)
             implements GroupRequest {
 
-        /** Of a member whom no ACL limits. */
+        /** For a member without ACL restrictions. */
         public ConsumerHeartbeat(
                 String memberId,
                 int memberEpoch,
@@ -146,11 +146,11 @@ public sealed interface GroupRequest {
     }
 
     /**
-     * A member of a share group (KIP-932) is there, joins or leaves. Null where it says nothing new.
+     * A heartbeat, join or leave in a share group (KIP-932). Null fields are unchanged.
      *
      * @param memberId chosen by the member; never empty
-     * @param memberEpoch the one it is in, or one of the constants here
-     * @param topics names of those it reads
+     * @param memberEpoch the member's current epoch, or one of this record's constants
+     * @param topics the names of the subscribed topics
      */
     record ShareHeartbeat(
             String memberId,
@@ -166,9 +166,9 @@ public sealed interface GroupRequest {
     }
 
     /**
-     * The share group is to remember that it keeps state of these.
+     * Records that the share group keeps state for these partitions.
      *
-     * @param metadataVersion of the cluster's image in which there are such partitions
+     * @param metadataVersion the version of a metadata image that contains them
      */
     record KeepShares(List<TopicIdPartitions> partitions, long metadataVersion) implements GroupRequest {}
 
@@ -177,13 +177,13 @@ public sealed interface GroupRequest {
 
     record Leave(List<Leaver> members) implements GroupRequest {}
 
-    /** @param memberId empty: whoever is {@code instanceId} */
+    /** @param memberId empty to identify the member by {@code instanceId} */
     record Leaver(String memberId, @Nullable String instanceId, String reason) {}
 
     /**
-     * @param generation below zero: from outside of the group
-     * @param dialect null: said by an older Akkord, which did not tell
-     * @param number null: the commit is not ordered by a number
+     * @param generation negative for a commit from outside the group
+     * @param dialect null if an older Akkord sent the commit
+     * @param number null if the commit is not ordered by a number
      */
     record CommitOffsets(
             String memberId,
@@ -209,25 +209,25 @@ public sealed interface GroupRequest {
             return new CommitOffsets(memberId, instanceId, generation, offsets, dialect, by);
         }
 
-        /** By somebody who knows of epochs. */
+        /** For a client that supports member epochs. */
         public CommitOffsets(
                 String memberId, @Nullable String instanceId, int generation, List<OffsetToCommit> offsets) {
             this(memberId, instanceId, generation, offsets, Dialect.EPOCHS);
         }
     }
 
-    /** What the request that brought a commit can say. */
+    /** Which member identification the version of a commit request can carry. */
     enum Dialect {
-        /** A generation, but no member's epoch: members of the consumer protocol cannot commit so. */
+        /** A generation but no member epoch, so members of the consumer protocol cannot use it. */
         GENERATIONS,
         EPOCHS,
-        /** All, and who names no member is none, also in a transaction. */
+        /** Both. A request without a member id counts as coming from a non-member, even in a transaction. */
         MEMBERS
     }
 
     /**
-     * @param leaderEpoch -1: not known
-     * @param retentionMillis how long to keep it, as clients before 2.1 may say; -1: as the node is set
+     * @param leaderEpoch -1 if unknown
+     * @param retentionMillis how long to keep the offset, which clients before 2.1 may set; -1 for the node's setting
      */
     record OffsetToCommit(
             TopicPartition partition,
@@ -238,9 +238,10 @@ public sealed interface GroupRequest {
             long retentionMillis) {}
 
     /**
-     * @param partitions null: all there are
-     * @param memberId of a member by the consumer protocol, which must be in {@code memberEpoch}; null: anybody
-     * @param stable whether also what waits for the end of a transaction is to be told, for whoever must wait with it
+     * @param partitions null for all
+     * @param memberId a consumer-protocol member, which must be in {@code memberEpoch}; null skips the check
+     * @param stable whether to also return the pending offsets of open transactions, so that the caller can wait for
+     *     them
      */
     record FetchOffsets(
             @Nullable List<TopicPartition> partitions,
@@ -248,12 +249,15 @@ public sealed interface GroupRequest {
             int memberEpoch,
             boolean stable) implements GroupRequest {
 
-        /** By anybody, who takes offsets as they are. */
+        /** A request without a member check that ignores pending offsets. */
         public static FetchOffsets byAnybody(@Nullable List<TopicPartition> partitions) {
             return new FetchOffsets(partitions, null, -1, false);
         }
 
-        /** By anybody who goes on from there (KIP-447). */
+        /**
+         * A request without a member check, for a consumer that resumes from the offsets and needs stable ones
+         * (KIP-447).
+         */
         public static FetchOffsets toGoOn(List<TopicPartition> partitions) {
             return new FetchOffsets(partitions, null, -1, true);
         }

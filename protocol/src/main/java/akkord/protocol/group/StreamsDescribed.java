@@ -15,12 +15,12 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A streams group as others are told of it.
+ * The description of a streams group.
  *
- * @param why GROUP_ID_NOT_FOUND also where it is of another type
- * @param epoch of the group
- * @param assignmentEpoch in which tasks were given last
- * @param topology with the partitions that its own topics have, or are to have; null: none is known
+ * @param why GROUP_ID_NOT_FOUND also if the group has another type
+ * @param epoch the group epoch
+ * @param assignmentEpoch the epoch of the last task assignment
+ * @param topology with the actual or planned partition counts of its internal topics; null if none is known
  */
 public record StreamsDescribed(
         @Nullable Refusal why,
@@ -37,9 +37,9 @@ public record StreamsDescribed(
     }
 
     /**
-     * What the member processes records of.
+     * The partitions that the member's active tasks read.
      *
-     * @param partitions how many a topic has; 0: it is not there
+     * @param partitions returns a topic's partition count; 0 if it does not exist
      */
     public List<TopicPartition> readBy(Member member, ToIntFunction<String> partitions) {
         if (topology == null) return List.of();
@@ -55,8 +55,8 @@ public record StreamsDescribed(
     }
 
     /**
-     * @param assigned what it runs, or is to give up
-     * @param target what it is to run
+     * @param assigned the tasks that the member runs, including those it must revoke
+     * @param target its target assignment
      */
     public record Member(
             String memberId,

@@ -11,19 +11,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a streams group is there, joins or leaves. Null where it says nothing new.
+ * A heartbeat, join or leave in a streams group. Null fields are unchanged.
  *
  * @param memberId chosen by the member; never empty
- * @param memberEpoch the one it is in, or one of the constants here
- * @param heardRevision the {@link StreamsHeartbeatSeen#revision} it heard last
- * @param rebalanceTimeoutMillis how long it may take to do as it is told; -1: as before
- * @param topology said by who joins
- * @param owned what it runs
- * @param processId several members may be of one process, and share its state
- * @param offsets how far it has come in tasks' changelogs
- * @param endOffsets where these end
- * @param endsAll whether the whole application is to end
- * @param subject whose ACLs say which topics may be made for it; null: all
+ * @param memberEpoch the member's current epoch, or one of this record's constants
+ * @param heardRevision the last {@link StreamsHeartbeatSeen#revision} that the member received
+ * @param rebalanceTimeoutMillis how long the member may take to apply an assignment; -1 if unchanged
+ * @param topology sent when joining
+ * @param owned the tasks that the member runs
+ * @param processId members of the same process share its state
+ * @param offsets the member's positions in its tasks' changelogs
+ * @param endOffsets the end offsets of those changelogs
+ * @param endsAll whether the whole application should shut down
+ * @param subject its ACLs limit the topics that may be created for the member; null for no limit
  */
 public record StreamsHeartbeat(
         String memberId,
@@ -44,7 +44,7 @@ public record StreamsHeartbeat(
         boolean endsAll,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AclSubject subject) {
 
-    /** Of a member whom no ACL limits. */
+    /** For a member without ACL restrictions. */
     public StreamsHeartbeat(
             String memberId,
             int memberEpoch,

@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * To a member of a streams group.
+ * The heartbeat response in a streams group.
  *
- * @param heartbeatIntervalMillis when to say something at the latest
- * @param revision of what the group knows; the member repeats it, which tells what it has heard
- * @param tasks what it is to run; null: as it was told before
- * @param endpoints where which state can be asked for; null: as before
- * @param offsetIntervalMillis how often to say how far its tasks' state has come
- * @param acceptableLag records that a copy of the state may be behind to be good enough
+ * @param heartbeatIntervalMillis the longest time until the next heartbeat
+ * @param revision the revision of the group's information; the member echoes it to confirm receipt
+ * @param tasks the member's assignment; null if unchanged
+ * @param endpoints which endpoint serves queries for which partitions; null if unchanged
+ * @param offsetIntervalMillis how often the member should report its task offsets
+ * @param acceptableLag the lag, in records, up to which a copy of a task's state counts as caught up
  */
 public record StreamsHeartbeatSeen(
         @Nullable Refusal why,
@@ -34,7 +34,7 @@ public record StreamsHeartbeatSeen(
         return new StreamsHeartbeatSeen(why, "", 0, 0, 0, null, null, List.of(), 0, 0);
     }
 
-    /** To one that is a member no more. */
+    /** The response to a member that has left. */
     public static StreamsHeartbeatSeen left(String memberId, int memberEpoch) {
         return new StreamsHeartbeatSeen(null, memberId, memberEpoch, 0, 0, null, null, List.of(), 0, 0);
     }

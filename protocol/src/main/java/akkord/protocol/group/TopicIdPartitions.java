@@ -10,14 +10,17 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Some partitions of a topic: how assignments travel and are kept. What {@link #of} makes is equal if it says the same. */
+/**
+ * Some partitions of a topic: the form in which assignments are sent and stored. {@link #of} is canonical, so its
+ * results can be compared.
+ */
 public record TopicIdPartitions(TopicId topic, List<Integer> partitions) {
 
     public TopicIdPartitions {
         partitions = List.copyOf(partitions);
     }
 
-    /** By topic, everything in order. */
+    /** Groups the partitions by topic, sorted. */
     public static List<TopicIdPartitions> of(Collection<TopicIdPartition> all) {
         Map<TopicId, List<Integer>> byTopic = new LinkedHashMap<>();
         for (TopicIdPartition each : new TreeSet<>(all))
@@ -27,7 +30,7 @@ public record TopicIdPartitions(TopicId topic, List<Integer> partitions) {
                 .toList();
     }
 
-    /** Each partition for itself; the set is the caller's. */
+    /** Flattens the topics into a new, mutable set of partitions. */
     public static SortedSet<TopicIdPartition> each(Collection<TopicIdPartitions> topics) {
         SortedSet<TopicIdPartition> all = new TreeSet<>();
         for (TopicIdPartitions topic : topics)

@@ -1,6 +1,6 @@
 /**
- * How the coordinator of a consumer group is spoken to. Commands and answers cross nodes, since a group's coordinator
- * runs wherever its shard does; whoever asks need not know where ({@link akkord.protocol.group.GroupAccess}).
+ * The messages of a group's coordinator. They cross nodes, since a coordinator runs wherever its shard does; {@link
+ * akkord.protocol.group.GroupAccess} hides its location.
  */
 @NullMarked
 package akkord.protocol.group;

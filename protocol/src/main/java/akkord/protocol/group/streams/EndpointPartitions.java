@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What can be asked for there.
+ * The partitions whose state can be queried at an endpoint.
  *
- * @param active partitions of the topics that its active tasks read, by topic
- * @param standby the same of which it keeps copies
+ * @param active the partitions that its active tasks read, by topic
+ * @param standby the partitions of its standby tasks, by topic
  */
 public record EndpointPartitions(
         Endpoint endpoint, Map<String, List<Integer>> active, Map<String, List<Integer>> standby) {}

@@ -3,10 +3,10 @@ package akkord.protocol.group.streams;
 import java.util.Map;
 
 /**
- * A topic that belongs to the application, and is made for it.
+ * A topic that belongs to the application and is created for it.
  *
- * @param partitions 0: as many as the topics need that it goes with
- * @param replicationFactor 0: the default
+ * @param partitions 0 to derive the count from the related topics
+ * @param replicationFactor 0 for the default
  */
 public record InternalTopic(String name, int partitions, int replicationFactor, Map<String, String> config) {
 

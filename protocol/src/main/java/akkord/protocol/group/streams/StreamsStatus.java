@@ -1,23 +1,27 @@
 package akkord.protocol.group.streams;
 
-/** What a member is to know of its group. @param detail a sentence for people */
+/**
+ * A status of the group, reported to its members.
+ *
+ * @param detail a human-readable message
+ */
 public record StreamsStatus(Kind kind, String detail) {
 
     /** In the order of their numbers in Kafka's protocol. */
     public enum Kind {
         /** The group has a newer topology than the member. */
         STALE_TOPOLOGY,
-        /** Topics are read that are not there. */
+        /** Some source topics do not exist. */
         MISSING_SOURCE_TOPICS,
         /** Topics do not have the partitions that the topology needs. */
         INCORRECTLY_PARTITIONED_TOPICS,
-        /** Topics of the application's own are about to be made. */
+        /** Some internal topics have yet to be created. */
         MISSING_INTERNAL_TOPICS,
-        /** A member has asked that all of them end. */
+        /** A member has requested the shutdown of the whole application. */
         SHUTDOWN_APPLICATION,
-        /** Tasks are given a little later, since more members may come. */
+        /** The assignment is delayed, since more members may join. */
         ASSIGNMENT_DELAYED,
-        /** The member does not say what standby tasks are spread by. */
+        /** The member lacks the client tags by which standby tasks are spread. */
         MISSING_CLIENT_TAGS
     }
 

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A part of a topology that reads from others through topics only. Lists are kept in order, so that two that say the same are
- * equal.
+ * A part of a topology that is connected to the others only through topics. The lists are sorted, so that equivalent
+ * subtopologies are equal.
  *
- * @param sources topics it reads that are not the application's own
- * @param repartitionSources topics it reads that are
- * @param repartitionSinks topics it writes for others to read
- * @param changelogs topics with the changes of its state; without them it has none
- * @param copartitioned topics of both kinds that must have equally many partitions
+ * @param sources the external topics that it reads
+ * @param repartitionSources the internal topics that it reads
+ * @param repartitionSinks the topics that it writes for other subtopologies
+ * @param changelogs the changelog topics of its state; empty if it is stateless
+ * @param copartitioned groups of source and repartition topics that must have the same number of partitions
  */
 public record Subtopology(
         String id,

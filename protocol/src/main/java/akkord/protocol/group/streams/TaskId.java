@@ -2,7 +2,7 @@ package akkord.protocol.group.streams;
 
 import java.util.Comparator;
 
-/** What one member runs: a subtopology, for the partition of that number of all topics it reads. */
+/** A task: one subtopology, run for one partition number of all topics that it reads. */
 public record TaskId(String subtopology, int partition) implements Comparable<TaskId> {
 
     private static final Comparator<TaskId> ORDER =

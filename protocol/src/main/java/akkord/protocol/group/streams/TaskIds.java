@@ -8,14 +8,17 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Some tasks of a subtopology: how they travel and are kept. What {@link #of} makes is equal if it says the same. */
+/**
+ * Some tasks of a subtopology: the form in which they are sent and stored. {@link #of} is canonical, so its results can
+ * be compared.
+ */
 public record TaskIds(String subtopology, List<Integer> partitions) {
 
     public TaskIds {
         partitions = List.copyOf(partitions);
     }
 
-    /** By subtopology, everything in order. */
+    /** Groups the tasks by subtopology, sorted. */
     public static List<TaskIds> of(Collection<TaskId> all) {
         Map<String, List<Integer>> bySubtopology = new LinkedHashMap<>();
         for (TaskId each : new TreeSet<>(all))
@@ -27,7 +30,7 @@ public record TaskIds(String subtopology, List<Integer> partitions) {
                 .toList();
     }
 
-    /** Each task for itself; the set is the caller's. */
+    /** Flattens the ids into a new, mutable set of tasks. */
     public static SortedSet<TaskId> each(Collection<TaskIds> some) {
         SortedSet<TaskId> all = new TreeSet<>();
         for (TaskIds ids : some)

@@ -1,6 +1,6 @@
 package akkord.protocol.group.streams;
 
-/** @param offset the sum of those of the task's changelogs */
+/** @param offset the sum of the offsets in the task's changelogs */
 public record TaskOffset(String subtopology, int partition, long offset) {
 
     public TaskId task() {

@@ -4,11 +4,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Tasks of one member, by what it does with them. Equal if it does the same, when made by {@link #of}.
+ * The tasks of one member, by role. {@link #of} is canonical, so its results can be compared.
  *
- * @param active it processes records
- * @param standby it keeps a copy of their state
- * @param warmUp it gets a copy of their state, to process them later
+ * @param active tasks that process records
+ * @param standby tasks that keep a copy of the state
+ * @param warmUp tasks that restore the state in order to become active later
  */
 public record Tasks(List<TaskIds> active, List<TaskIds> standby, List<TaskIds> warmUp) {
 

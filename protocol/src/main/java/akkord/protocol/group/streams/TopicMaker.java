@@ -5,13 +5,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Makes the topics of applications. */
+/** Creates the internal topics of Kafka Streams applications. */
 @FunctionalInterface
 public interface TopicMaker {
 
-    /** Makes nothing, and says that all is well. */
+    /** Creates nothing and reports success. */
     TopicMaker NONE = topics -> CompletableFuture.completedFuture(Map.of());
 
-    /** Completes with why some could not be made, by name; one that is there already counts as made. Never fails. */
+    /**
+     * Completes with the error for each topic that could not be created; an existing topic counts as created. Never
+     * fails.
+     */
     CompletionStage<Map<String, String>> make(List<InternalTopic> topics);
 }

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What an application of Kafka Streams does, as far as topics show it.
+ * The topology of a Kafka Streams application: the topics that its parts read and write.
  *
  * @param epoch grows when the application is changed
  */
@@ -16,7 +16,7 @@ public record Topology(int epoch, List<Subtopology> subtopologies) {
                 .toList();
     }
 
-    /** Whether both do the same, whatever they call it. */
+    /** Whether both have the same subtopologies, whatever their epochs. */
     public boolean doesAs(Topology other) {
         return subtopologies.equals(other.subtopologies);
     }

@@ -1,6 +1,6 @@
 /**
- * What a group of Kafka Streams (KIP-1071) is made of: the application's topology, with the topics of its own, and the tasks
- * its members run. Plain values; members and coordinator exchange them in {@link akkord.protocol.group}.
+ * The types of a Kafka Streams group (KIP-1071): the application's topology, its internal topics, and its members'
+ * tasks. Plain values; members and coordinator exchange them in {@link akkord.protocol.group}.
  */
 @NullMarked
 package akkord.protocol.group.streams;

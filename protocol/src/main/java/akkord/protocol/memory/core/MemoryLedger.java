@@ -9,16 +9,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Counts who holds how much memory, and decides who gets more.
- *
+ * Counts the memory of each holder, and decides which requests are admitted.
  * <ul>
- *   <li>A request is admitted if it fits both its pool and the area. Large requests leave the last eighth of both to small ones.
- *   <li>A pool within its {@linkplain MemoryLimits#guaranteed guaranteed share} always admits one more request, so no pool starves
- *       another, and a request larger than the budget runs alone.
- *   <li>Waiters of a pool are served in order, small and large ones separately. A holder that already has half of what the others
- *       leave is passed over.
- *   <li>Memory that already exists, such as a response, is {@linkplain #add added} without waiting, and delays later admissions.
- *   <li>While requests wait or are refused, holders whose clients have stalled are evicted, the largest first.
+ * <li>A request is admitted if it fits both its pool and the area. Large requests leave the last eighth of both to
+ *     small ones.
+ * <li>A pool within its {@linkplain MemoryLimits#guaranteed guaranteed share} always admits one more request, so no
+ *     pool starves another, and a request larger than the budget runs alone.
+ * <li>Waiters of a pool are served in order, small and large ones separately. A holder that already has half of what
+ *     the others leave is passed over.
+ * <li>Memory that already exists, such as a response, is {@linkplain #add added} without waiting, and delays later
+ *     admissions.
+ * <li>While requests wait or are refused, holders whose clients have stalled are evicted, the largest first.
  * </ul>
  *
  * @param <T> identifies a holder to the caller
@@ -90,7 +91,9 @@ public final class MemoryLedger<T> {
         this.limits = limits;
     }
 
-    /** What a request of this size is counted as: a larger one than the pool admits fills the pool and runs alone. */
+    /**
+     * The size at which a request is counted. One that is larger than the pool admits fills the pool and runs alone.
+     */
     public long clamp(Pool pool, long bytes) {
         return Math.min(bytes, forLarge(limits.max(pool)));
     }

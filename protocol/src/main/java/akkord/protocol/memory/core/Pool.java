@@ -1,10 +1,11 @@
 package akkord.protocol.memory.core;
 
 /**
- * What memory is held for. Each pool has a maximum, in sixteenths of its area's capacity; the maximums overlap.
+ * The purposes for which memory is held. Each pool has a maximum, in sixteenths of its area's capacity; the maximums
+ * overlap.
  *
- * <p>To rule out deadlock, a holder waits only for a pool that is declared after the pools in which it holds memory. The one
- * exception is a stream that waits for {@link #IN_FLIGHT} while its earlier requests finish.
+ * <p>To rule out deadlock, a holder waits only for a pool that is declared after the pools in which it holds memory.
+ * The one exception is a stream that waits for {@link #IN_FLIGHT} while its earlier requests finish.
  */
 public enum Pool {
     /** Open connections of the gRPC port, with their HTTP/2 and TLS state. */
