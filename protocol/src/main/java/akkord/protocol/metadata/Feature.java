@@ -43,7 +43,7 @@ public enum Feature {
         return clusterLevel >= level;
     }
 
-    /** UNSUPPORTED_VERSION and what to do about it; nothing where the level allows this feature. */
+    /** An UNSUPPORTED_VERSION refusal that says how to upgrade; empty if the level allows this feature. */
     public Optional<Refusal> refusalAt(int clusterLevel) {
         if (isAllowedAt(clusterLevel)) return Optional.empty();
         return Optional.of(new Refusal(

@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
  */
 public final class FeatureLevel {
 
-    /** As Kafka's clients and tools know it. */
+    /** The feature's name for Kafka's clients and tools. */
     public static final String NAME = "akkord.version";
 
-    /** That of Akkord 0.1.0. */
+    /** The level of Akkord 0.1.0. */
     public static final int FIRST = 1;
 
     /** The highest that this build knows. A new cluster begins at it. */
@@ -25,7 +25,7 @@ public final class FeatureLevel {
 
     private FeatureLevel() {}
 
-    /** Of the cluster that has these nodes, those that are down included. */
+    /** The level of the cluster with these nodes, including those that are down. */
     public static int inUse(Collection<NodeImage> nodes) {
         if (nodes.isEmpty()) return NEWEST;
         int lowest = Integer.MAX_VALUE;
@@ -33,7 +33,10 @@ public final class FeatureLevel {
         return lowest;
     }
 
-    /** Enough for what is only sent and never stored: that keeps no node from going back. */
+    /**
+     * Whether all nodes support the feature. That is enough for a feature that stores nothing, and so cannot prevent a
+     * downgrade.
+     */
     public static boolean allKnow(Collection<NodeImage> nodes, Feature feature) {
         return nodes.stream().allMatch(node -> feature.isAllowedAt(node.featureLevelMax()));
     }
@@ -55,7 +58,7 @@ public final class FeatureLevel {
         if (!older.isEmpty())
             return Optional.of("feature level " + wanted + " is not known to " + named(older)
                     + ": start every node with the newer version of Akkord first");
-        // whoever is away may be on its way back to an older version
+        // A node that is down may be in the middle of a downgrade.
         List<Integer> away = ids(nodes, node -> node.status() != NodeStatus.UP);
         if (away.isEmpty()) return Optional.empty();
         return Optional.of("every node must be up for an upgrade: start " + named(away)
@@ -71,7 +74,7 @@ public final class FeatureLevel {
                 + ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
-    /** The sentence for a node that knows less than the cluster uses. */
+    /** The error message for a node that does not support the cluster's level. */
     public static String tooOld(int node, int levelMax, int clusterLevel) {
         return "the cluster is at feature level " + clusterLevel + ", and node " + node + " knows levels up to "
                 + levelMax + ": start it with a newer version of Akkord";

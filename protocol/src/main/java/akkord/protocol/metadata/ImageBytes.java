@@ -2,10 +2,7 @@ package akkord.protocol.metadata;
 
 import java.util.Map;
 
-/**
- * Estimates how many bytes parts of the image take when they are sent or stored: rather too many, so that what is kept below a
- * bound by them stays below it.
- */
+/** Estimates the serialized size of parts of the image. Overestimates, so that a limit checked with it really holds. */
 public final class ImageBytes {
 
     private ImageBytes() {}
@@ -29,7 +26,7 @@ public final class ImageBytes {
         return 40 + 5L * nodes;
     }
 
-    /** Of settings. */
+    /** The size of a map of settings. */
     public static long of(Map<String, String> config) {
         long bytes = 10;
         for (Map.Entry<String, String> entry : config.entrySet())

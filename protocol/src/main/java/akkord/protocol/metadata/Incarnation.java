@@ -4,8 +4,8 @@ import akkord.protocol.domain.TopicId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a node's processes from each other, and which of two on the same data folder is the later one: what a process has
- * sent may arrive when its successor is registered already. As text {@code FOLDER.NUMBER}, where FOLDER is drawn when a
+ * Identifies a node's processes, and orders those that used the same data folder: a message from one process may arrive
+ * after its successor has registered. The text is {@code FOLDER.NUMBER}, where FOLDER is a random id chosen when the
  * folder is first used.
  */
 public final class Incarnation {
@@ -14,19 +14,22 @@ public final class Incarnation {
 
     private Incarnation() {}
 
-    /** @param former of the process that last used the same folder; null: there was none, or it is not known */
+    /**
+     * @param former the incarnation of the last process that used the same folder; null if there was none or it is
+     *     unknown
+     */
     public static String next(@Nullable String former, long nowMillis) {
         if (former == null || number(former) < 0) return TopicId.random().toString() + SEPARATOR + nowMillis;
         return folder(former) + SEPARATOR + Math.max(nowMillis, number(former) + 1);
     }
 
-    /** Whether both are of one folder, and {@code one} was there first. */
+    /** Whether both used the same folder, and {@code one} is the earlier. */
     public static boolean isBefore(String one, String other) {
         long number = number(one);
         return number >= 0 && number < number(other) && folder(one).equals(folder(other));
     }
 
-    /** Whether these are of two folders; not if that cannot be told. */
+    /** Whether the two used different folders; false if that is unknown. */
     public static boolean haveOtherFolders(String one, String other) {
         return number(one) >= 0 && number(other) >= 0 && !folder(one).equals(folder(other));
     }

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 /** This node's knowledge of the cluster: one image, replaced whole, read without locks. */
 public interface MetadataCache {
 
-    /** The newest image; never null, empty before the controller was first heard of. */
+    /** The newest image. Never null; empty until the first update from the controller. */
     MetadataImage image();
 
     /**

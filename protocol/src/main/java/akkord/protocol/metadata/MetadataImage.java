@@ -128,7 +128,7 @@ public record MetadataImage(
                 version, clusterId, controllerNode, nodes, topics, topicNames, nodeConfig, groupConfig, other);
     }
 
-    /** What was set of the group itself. */
+    /** The settings that were set on the group itself. */
     public Map<String, String> groupConfig(String group) {
         return groupConfig.getOrDefault(group, Map.of());
     }
@@ -141,7 +141,7 @@ public record MetadataImage(
         return Optional.ofNullable(topicNames.get(id)).map(topics::get);
     }
 
-    /** See {@link FeatureLevel}; the first as long as nothing is known of the cluster. */
+    /** The cluster's {@link FeatureLevel}; the first level while the image is empty. */
     public int featureLevel() {
         return clusterId.isEmpty() ? FeatureLevel.FIRST : FeatureLevel.inUse(nodes.values());
     }
@@ -150,7 +150,10 @@ public record MetadataImage(
         return feature.isAllowedAt(featureLevel());
     }
 
-    /** Partitions of which that node, and nobody else, is known to have every committed record or to lack the least. */
+    /**
+     * The partitions for which that node is the only one known to have all committed records, or the only last known
+     * leader.
+     */
     public List<String> onlyOn(int node) {
         List<String> partitions = new ArrayList<>();
         for (TopicImage topic : topics.values())

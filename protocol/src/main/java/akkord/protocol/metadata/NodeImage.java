@@ -8,22 +8,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node as registered with the controller.
  *
- * @param incarnation another one at each start, see {@link Incarnation}
- * @param host the name or address clients and other nodes reach it at
+ * @param incarnation different for each start; see {@link Incarnation}
+ * @param host the name or address at which clients and other nodes reach it
  * @param status up, unreachable, leaving or down
- * @param epoch given by the controller, larger for each incarnation of the node than for those before: what the
- *     Kafka protocol calls the broker epoch
- * @param recordsId kept with the node's records and drawn anew whenever some that counted as stored may have been lost:
- *     not when it was stopped well, or only its process ended and not the machine, or it acknowledges from the disk.
- *     Null: not known, so every start may have lost some. A node that has lost some must catch up before it may lead
- * @param minInsyncReplicas its file's {@code min.insync.replicas}, by which it leads where nothing else was set. Null: an
- *     older Akkord does not tell
- * @param transactionVersion of Kafka's feature {@code transaction.version}. Builds of feature level 2 tell and read this in place of
- *     levels; null: 0.1.0
- * @param featureLevel given by the controller: the {@link FeatureLevel} that the node is to use, which is the cluster's
- * @param featureLevelMax the highest that its build knows
- * @param listeners of Kafka's protocol, as advertised; {@code host} and {@code kafkaPort} are the inter-broker listener's. Null: there is
- *     only that one, and it is PLAINTEXT
+ * @param epoch assigned by the controller, and larger for each incarnation; Kafka's broker epoch
+ * @param recordsId stored with the node's records, and regenerated whenever stored records may have been lost. It stays
+ *     the same after a clean stop, after a crash of only the process, or if the node acknowledges from disk. Null if
+ *     unknown, so that every start may have lost records. A node that lost records must catch up before it may lead
+ * @param minInsyncReplicas the {@code min.insync.replicas} of its file, which it uses as leader unless overridden. Null
+ *     from an older Akkord
+ * @param transactionVersion the level of Kafka's feature {@code transaction.version}. Builds of feature level 2 send
+ *     and read it instead of feature levels; null from 0.1.0
+ * @param featureLevel the cluster's {@link FeatureLevel}, assigned by the controller
+ * @param featureLevelMax the highest level that its build supports
+ * @param listeners its advertised Kafka listeners; {@code host} and {@code kafkaPort} are the inter-broker listener's.
+ *     Null if that is the only one, and it is PLAINTEXT
  */
 public record NodeImage(
         int id,
@@ -43,7 +42,7 @@ public record NodeImage(
         int featureLevelMax,
         @Nullable List<ListenerAddress> listeners) {
 
-    /** Of Kafka's feature {@code transaction.version}, wherever there are {@link Feature#TRANSACTIONS}. */
+    /** The level of Kafka's feature {@code transaction.version} in clusters with {@link Feature#TRANSACTIONS}. */
     public static final int TRANSACTION_VERSION = 2;
 
     /** Builds from before feature levels neither send nor store them. */
@@ -53,7 +52,7 @@ public record NodeImage(
         if (featureLevelMax == 0) featureLevelMax = implied;
     }
 
-    /** One of this build that has not been given its epoch yet, and may have lost records. */
+    /** A node of this build that has no epoch yet, and may have lost records. */
     public NodeImage(
             int id,
             String incarnation,
@@ -211,7 +210,9 @@ public record NodeImage(
                 .findFirst();
     }
 
-    /** Whether this process has all that {@code former}, a process of the same node, counted as stored. */
+    /**
+     * Whether this process has all records that {@code former}, an earlier process of the same node, counted as stored.
+     */
     public boolean hasRecordsOf(NodeImage former) {
         return recordsId != null && recordsId.equals(former.recordsId);
     }

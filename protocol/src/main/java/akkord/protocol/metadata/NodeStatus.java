@@ -3,7 +3,7 @@ package akkord.protocol.metadata;
 /** Whether a node takes part. */
 public enum NodeStatus {
     UP,
-    /** It does not answer: frozen, cut off or gone. It leads nothing until it says that it is there. */
+    /** The node does not respond: it is frozen, partitioned or gone. It leads nothing until it reports back. */
     UNREACHABLE,
     LEAVING,
     DOWN;

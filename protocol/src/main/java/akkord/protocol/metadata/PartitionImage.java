@@ -6,23 +6,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the controller has decided for one partition. Stored and sent as a list of its fields without their
- * names, since there are many: new fields go to the end, and what an older Akkord has stored lacks them.
+ * The controller's state of one partition. There are many, so each is stored and sent as an array without field names:
+ * new fields go to the end, and are missing in data from an older Akkord.
  *
  * @param leader the leader's node id, or {@link #NO_LEADER}
  * @param leaderEpoch grows with every change of leader
- * @param partitionEpoch grows with every change of anything here
+ * @param partitionEpoch grows with every change of any field
  * @param replicas node ids, the preferred leader first
  * @param inSyncReplicas node ids; may be empty while there is no leader
- * @param eligibleLeaderReplicas node ids of those that left the in-sync replicas when these were fewer than
- *     {@code min.insync.replicas}: since nothing was committed after that, they lack nothing and may lead (KIP-966)
- * @param lastKnownLeaders who lacks the least, kept while nobody is known to have every committed record: the last leader,
- *     or the others, who lacks least first, where that came back with nothing; or empty
- * @param addingReplicas node ids among the replicas that a reassignment adds
- * @param removingReplicas node ids among the replicas that go when the added ones are in sync
- * @param pinned whether an operator has chosen the replicas: the balancer takes them off drained and gone nodes only. An older
- *     Akkord stored in this place whether a reassignment was under way, which was always an operator's
- * @param balancing whether the reassignment under way is the balancer's
+ * @param eligibleLeaderReplicas replicas that left the in-sync set while it was below {@code min.insync.replicas}.
+ *     Nothing was committed after that, so they have all committed records and may lead (KIP-966)
+ * @param lastKnownLeaders kept while no replica is known to have all committed records: the last leader or, if that
+ *     came back empty, the other replicas, the most complete first. Otherwise empty
+ * @param addingReplicas the replicas that a reassignment adds
+ * @param removingReplicas the replicas that are removed once the added ones are in sync
+ * @param pinned whether an operator has chosen the replicas; the balancer then moves them only off drained and gone
+ *     nodes. An older Akkord stored here whether a reassignment was running, which was always an operator's
+ * @param balancing whether the running reassignment is the balancer's
  */
 @JsonFormat(shape = JsonFormat.Shape.ARRAY)
 public record PartitionImage(
@@ -49,7 +49,7 @@ public record PartitionImage(
         removingReplicas = orEmpty(removingReplicas);
     }
 
-    /** One that is neither pinned nor moved by the balancer. */
+    /** A partition that is neither pinned nor being moved by the balancer. */
     public PartitionImage(
             int leader,
             int leaderEpoch,
@@ -74,7 +74,7 @@ public record PartitionImage(
                 false);
     }
 
-    /** One without a reassignment, whose in-sync replicas are enough. */
+    /** A partition without a reassignment, and with enough in-sync replicas. */
     public PartitionImage(
             int leader, int leaderEpoch, int partitionEpoch, List<Integer> replicas, List<Integer> inSyncReplicas) {
         this(leader, leaderEpoch, partitionEpoch, replicas, inSyncReplicas, List.of(), List.of(), List.of(), List.of());
@@ -120,12 +120,15 @@ public record PartitionImage(
                 .toList();
     }
 
-    /** {@code min.insync.replicas}, but no more than there are. Producers never wait for a copy that the balancer has begun. */
+    /**
+     * {@code min.insync.replicas}, capped at the number of replicas. Replicas that the balancer is adding do not count,
+     * so producers never wait for them.
+     */
     public int leastInSync(int minInsyncReplicas) {
         return Math.min(minInsyncReplicas, balancing ? replicationFactor() : replicas.size());
     }
 
-    /** Whether that node is known to have every committed record, or to lack the least. */
+    /** Whether that node is known to have all committed records, or is a last known leader. */
     public boolean reliesOn(int node) {
         return inSyncReplicas.contains(node)
                 || eligibleLeaderReplicas.contains(node)
@@ -137,7 +140,10 @@ public record PartitionImage(
         return !addingReplicas.isEmpty() || !removingReplicas.isEmpty();
     }
 
-    /** Whether that node, and nobody else, is known to have every committed record, or to lack the least. */
+    /**
+     * Whether that node is the only one known to have all committed records or, if there is none, the only last known
+     * leader.
+     */
     boolean isOnlyOn(int node) {
         int known = inSyncReplicas.size() + eligibleLeaderReplicas.size();
         if (known == 0) return lastKnownLeaders.equals(List.of(node));

@@ -1,4 +1,4 @@
-/** What every node knows of the cluster: one immutable image, replaced whole. Plain values; no Akka. */
+/** The cluster metadata that every node has: one immutable image, replaced as a whole. Plain values; no Akka. */
 @NullMarked
 package akkord.protocol.metadata;
 

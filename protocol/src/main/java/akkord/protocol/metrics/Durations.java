@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How long things took: count and sum of all, quantiles of the recent ones. Recording takes no lock, reads no clock and allocates
- * nothing; what is recent is worked out by the reader. Any thread.
+ * A histogram of durations: the count and sum of all, and quantiles of the recent ones. Recording takes no lock, reads
+ * no clock and allocates nothing; the reader maintains the window. Thread-safe.
  */
 public final class Durations {
 
@@ -32,7 +32,9 @@ public final class Durations {
         sumMicros.add(micros * times);
     }
 
-    /** Recent is what was recorded in the last one to two minutes or, where readings are rarer, since the last of them. */
+    /**
+     * The quantiles cover the last one to two minutes or, if readings are rarer, the time since the previous reading.
+     */
     public synchronized Summary read(long nowNanos) {
         long[] now = new long[BUCKETS];
         Arrays.setAll(now, counts::get);
@@ -78,7 +80,7 @@ public final class Durations {
             return sumMillis;
         }
 
-        /** 0 where nothing is recent. */
+        /** 0 if there are no recent values. */
         public double quantileMillis(double quantile) {
             long rank = Math.max(
                     1, (long) Math.ceil(quantile * Arrays.stream(recent).sum()));

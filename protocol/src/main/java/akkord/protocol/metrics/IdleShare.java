@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** The share of their time in which the threads of a pool have used no CPU, between two readings. One thread at a time. */
 public final class IdleShare {
 
-    /** Over a shorter time the share says little: the last one is given again. */
+    /** Readings that are closer together are too noisy, and repeat the previous value. */
     private static final long APART_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
     private final Pattern names;

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The names and the meaning of something that is measured.
+ * The names and the description of a metric.
  *
  * @param name for Prometheus
  * @param bean for JMX, without the labels; empty if it is for Prometheus only
@@ -19,7 +19,7 @@ public record Metric(Kind kind, String name, String bean, String help, List<Stri
 
     private static final Pattern BEAN = Pattern.compile("([\\w.]+):type=(\\w+),name=(\\w+?)(PerSec|Percent)?");
 
-    /** What its values are. */
+    /** The type of a metric's values. */
     public enum Kind {
         /** A whole number that may go up and down. */
         GAUGE,
@@ -56,7 +56,7 @@ public record Metric(Kind kind, String name, String bean, String help, List<Stri
         return CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, words);
     }
 
-    /** Of a metric without labels. */
+    /** The family of a metric without labels. */
     public Family is(double value) {
         return over(List.of(value), only -> List.of(), only -> only);
     }

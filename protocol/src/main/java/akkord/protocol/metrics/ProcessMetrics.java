@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
-/** The process, under the names that the JMX exporter of Prometheus gives it. */
+/** The metrics of the process, under the names that Prometheus' JMX exporter uses. */
 public final class ProcessMetrics implements Reporter {
 
     private static final Path PROCESS_IO = Path.of("/proc/self/io");

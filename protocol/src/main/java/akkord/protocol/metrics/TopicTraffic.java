@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What has gone into and out of one topic's replicas on this node. Any thread. */
+/** The traffic counters of one topic's replicas on this node. Thread-safe. */
 public final class TopicTraffic {
 
     /** For a partition that belongs to no node. */
@@ -34,7 +34,7 @@ public final class TopicTraffic {
         adder(count).add(more);
     }
 
-    /** A client was answered with so many bytes of one partition. */
+    /** Counts a fetch of one partition that returned {@code bytes} to a client. */
     public void fetched(long bytes) {
         add(Count.FETCHES, 1);
         if (bytes > 0) add(Count.BYTES_OUT, bytes);

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** All that the data path of one node counts. Any thread; who counts takes no lock. */
+/** The counters of a node's data path. Thread-safe; counting takes no lock. */
 public final class Traffic {
 
     private final Map<String, TopicTraffic> topics = new ConcurrentHashMap<>();
@@ -20,7 +20,7 @@ public final class Traffic {
         return Collections.unmodifiableMap(topics);
     }
 
-    /** Of all topics, also of those that are forgotten: it never goes back. */
+    /** The sum over all topics, including deleted ones, so that it never decreases. */
     public synchronized TopicTraffic total() {
         TopicTraffic total = new TopicTraffic();
         total.addAll(ofDeletedTopics);

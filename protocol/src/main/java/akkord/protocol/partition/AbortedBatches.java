@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the batches of aborted transactions in a part of a log, which is asked for them once there is a batch of any. */
+/**
+ * Recognizes the batches of aborted transactions in a range of a log. Loads those transactions at the first
+ * transactional batch.
+ */
 public final class AbortedBatches {
 
     private static final long FIRST_ASKED = -1;
@@ -18,12 +21,12 @@ public final class AbortedBatches {
     private final long below;
     private @Nullable Map<Long, List<AbortedTransaction>> byProducer;
 
-    /** @param below of batches that begin before this, gone through in their order */
+    /** For batches that begin below {@code below} and are checked in log order. */
     public AbortedBatches(LogReader log, long below) {
         this(log, FIRST_ASKED, below);
     }
 
-    /** @param from of batches that end behind this and begin before {@code below}, in any order */
+    /** For batches that overlap the offsets from {@code from} to {@code below} (exclusive), checked in any order. */
     public AbortedBatches(LogReader log, long from, long below) {
         this.log = log;
         this.from = from;

@@ -1,9 +1,9 @@
 package akkord.protocol.partition;
 
 /**
- * A transaction that came to nothing: readers of committed records leave out what its producer has written in it.
+ * An aborted transaction. Readers of committed records skip its producer's batches in this range.
  *
- * @param firstOffset of its first record in this partition
- * @param lastOffset of the marker that ends it
+ * @param firstOffset the offset of its first record in this partition
+ * @param lastOffset the offset of its marker
  */
 public record AbortedTransaction(long producerId, long firstOffset, long lastOffset) {}

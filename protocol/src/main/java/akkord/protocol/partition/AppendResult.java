@@ -7,17 +7,17 @@ import java.util.List;
 public sealed interface AppendResult {
 
     /**
-     * The batches are in the log as durably as was asked for.
+     * The batches are in the log with the requested durability.
      *
-     * @param baseOffset of the first record; -1 of batches that were written long before and are only repeated
-     * @param logAppendTimeMillis the time written into the records, or -1 where they keep their own
+     * @param baseOffset the first record's offset; -1 for duplicates that are too old for it to be known
+     * @param logAppendTimeMillis the timestamp written into the records, or -1 if they keep their own
      */
     record Appended(long baseOffset, long logAppendTimeMillis, long logStartOffset) implements AppendResult {}
 
     /**
      * None of the batches is in the log (unless the code is REQUEST_TIMED_OUT or NOT_ENOUGH_REPLICAS_AFTER_APPEND).
      *
-     * @param records the ones to blame, where it is single records
+     * @param records the invalid records, if single records caused the refusal
      */
     record NotAppended(Refusal why, List<RecordFault> records) implements AppendResult {
 
@@ -26,6 +26,10 @@ public sealed interface AppendResult {
         }
     }
 
-    /** What is wrong with one record. @param index its place in its batch, from 0 */
+    /**
+     * The error of one record.
+     *
+     * @param index its index in its batch, from 0
+     */
     record RecordFault(int index, String what) {}
 }

@@ -26,12 +26,16 @@ public final class DamagedLogException extends IOException {
         this.onlyOffset = onlyOffset;
     }
 
-    /** The same, where all but one batch can be read. @param offset of its last record */
+    /**
+     * The same error, for damage that is limited to one batch.
+     *
+     * @param offset the offset of that batch's last record
+     */
     public DamagedLogException onlyInBatchUpTo(long offset) {
         return new DamagedLogException(String.valueOf(getMessage()), file, position, offset);
     }
 
-    /** What the replica is to be told, whoever came upon it. */
+    /** The command that reports this damage to the replica. */
     public PartitionCommand report() {
         String message = String.valueOf(getMessage());
         return onlyOffset < 0

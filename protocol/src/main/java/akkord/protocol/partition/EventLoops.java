@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loops that bring partitions their work: sockets of clients and of other replicas. What one of them causes it
- * may carry out itself, so that no other thread is woken for it.
+ * Marks the event loop threads that serve the sockets of clients and other replicas. Such a loop may run the partition
+ * work that it causes itself, which saves waking another thread.
  */
 public final class EventLoops {
 
@@ -13,7 +13,11 @@ public final class EventLoops {
 
     private EventLoops() {}
 
-    /** Called on the loop's own thread. @param loop runs what it is given on this thread, behind what it does now */
+    /**
+     * Registers the loop. Call it on the loop's own thread.
+     *
+     * @param loop runs tasks on this thread, after the current one
+     */
     public static void carriesWork(Executor loop) {
         if (HERE.get() == null) HERE.set(loop);
     }

@@ -6,18 +6,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a fetch waits that has found too little: until there may be enough. Then it reads again and, if that was in vain, waits on,
- * until its time is over or nobody wants its answer any more. For one reader at a time; who ends or wakes it may be any thread.
+ * The wait of a fetch that has found too little data. When there may be enough, the fetch reads again, and keeps
+ * waiting if there is not, until it times out or is cancelled. For one reader at a time; any thread may wake or end it.
  */
 public final class FetchWait {
 
     /**
-     * So often in a row a fetch may be woken in vain and look again at once. Then others are always faster, or too many wait,
-     * and it pauses first.
+     * How many fruitless wake-ups in a row are followed by an immediate retry. More mean contention, so the fetch then
+     * pauses first.
      */
     public static final int IN_VAIN_MAX = 3;
 
-    /** For as long as it takes. */
+    /** No timeout. */
     public static final long FOREVER = Long.MAX_VALUE;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -35,18 +35,18 @@ public final class FetchWait {
     /** Runs something later. */
     public interface Timer {
 
-        /** @return keeps {@code action} from running */
+        /** @return a task that cancels {@code action} */
         Runnable after(long nanos, Runnable action);
     }
 
-    /** @param reader where the fetch reads again */
+    /** @param reader the executor on which the fetch reads again */
     public FetchWait(Executor reader, Timer timer, long atMostNanos) {
         this.reader = reader;
         this.timer = timer;
         this.atMostNanos = atMostNanos;
     }
 
-    /** Whether it is to be answered with what there is. */
+    /** Whether the fetch should respond now with the data that it has. */
     public boolean isOver() {
         return ended || leftNanos() == 0;
     }
@@ -57,9 +57,12 @@ public final class FetchWait {
     }
 
     /**
-     * @param bytes so many more would be enough
-     * @param partitions asks those that were read to offer to the given fetch what has come since, and what comes
-     * @param readAgain runs once, by the reader
+     * Waits for more data.
+     *
+     * @param bytes the number of further bytes that would be enough
+     * @param partitions registers the pending fetch with the partitions that were read, which offer it all data since
+     *     that read
+     * @param readAgain runs once, on the reader
      */
     public void forMore(long bytes, Consumer<PendingFetch> partitions, Runnable readAgain) {
         PendingFetch next = new PendingFetch(
@@ -78,18 +81,18 @@ public final class FetchWait {
             });
     }
 
-    /** What was found was enough. What is waited for next has nothing to do with it. */
+    /** Call when a read has found enough. Resets the count of fruitless wake-ups. */
     public void found() {
         waits = 0;
     }
 
-    /** There may be enough, by what else than the partitions its reader knows. */
+    /** Wakes the fetch for a reason other than new data in its partitions. */
     public void wake() {
         PendingFetch present = pending;
         if (present != null) present.complete();
     }
 
-    /** Its time is over, or nobody waits for its answer any more. */
+    /** Ends the wait, on timeout or cancellation. */
     public void end() {
         ended = true;
         wake();

@@ -4,17 +4,20 @@ import akkord.protocol.partition.LogReader.EpochEnd;
 import java.util.function.IntFunction;
 
 /**
- * Whether a follower's log is a beginning of the leader's, judged by the leader before it gives any record: two logs
+ * Whether a follower's log is a prefix of the leader's. The leader checks this before it sends any record: two logs
  * that hold the same offset in the same epoch agree up to there (KIP-101, KIP-279, KIP-320).
  */
 public sealed interface FollowerAgreement {
 
-    /** It is: the follower has everything below its fetch offset. */
+    /** The logs agree: the follower has everything below its fetch offset. */
     enum Agreed implements FollowerAgreement {
         AGREED
     }
 
-    /** @param leaders where the largest epoch that both may hold ends in the leader's log: to be cut to there */
+    /**
+     * @param leaders the end, in the leader's log, of the largest epoch that both may hold; the follower truncates to
+     *     it
+     */
     record Diverging(EpochEnd leaders) implements FollowerAgreement {}
 
     /** The two have nothing in common: the follower starts again at the leader's first record. */

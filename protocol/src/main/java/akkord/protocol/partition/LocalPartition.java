@@ -3,7 +3,7 @@ package akkord.protocol.partition;
 import akka.actor.typed.ActorRef;
 import akkord.protocol.metrics.TopicTraffic;
 
-/** A partition replica of this node: its actor, and what may be read of it without asking. */
+/** A partition replica on this node: its actor, and the state that can be read without a message. */
 public interface LocalPartition {
 
     ActorRef<PartitionCommand> actor();
@@ -15,7 +15,7 @@ public interface LocalPartition {
         return CompactionProgress.NONE;
     }
 
-    /** Where what is read of it is counted. */
+    /** The counters for reads of this replica. */
     default TopicTraffic traffic() {
         return TopicTraffic.UNREPORTED;
     }

@@ -14,7 +14,7 @@ public interface LocalPartitions {
 
     Collection<LocalPartition> all();
 
-    /** What has gone into and out of them. */
+    /** The traffic counters of all replicas. */
     default Traffic allTraffic() {
         return new Traffic();
     }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What came of a question to the log of a partition of this node: the one way to read it, for whoever asks. */
+/** The result of a read from a local partition's log. All readers use it, so that errors are handled in one place. */
 public sealed interface LogAnswer<T> {
 
     record Given<T>(T value) implements LogAnswer<T> {}
@@ -16,15 +16,15 @@ public sealed interface LogAnswer<T> {
     /** The log does not hold that offset, or holds it no more. */
     record OutOfRange<T>(String why) implements LogAnswer<T> {}
 
-    /** Nothing can be read there now. The node's log says why, and the replica has been told of damage. */
+    /** The log cannot be read now. The error has been logged or, if it is damage, reported to the replica. */
     record Unreadable<T>(String why, boolean isDamaged) implements LogAnswer<T> {}
 
-    /** Reads. What it throws besides is the caller's. */
+    /** A read from the log. Unchecked exceptions propagate to the caller. */
     interface Question<T> {
         T ask() throws IOException;
     }
 
-    /** @param question to the log of {@code partition} */
+    /** Runs a read from the log of {@code partition}. */
     static <T> LogAnswer<T> of(LocalPartition partition, Question<T> question) {
         try {
             return new Given<>(question.ask());
@@ -41,7 +41,11 @@ public sealed interface LogAnswer<T> {
         }
     }
 
-    /** What was answered. @throws RefusedException that says why {@code partition} gave nothing */
+    /**
+     * Returns the value.
+     *
+     * @throws RefusedException the read has failed
+     */
     default T orRefuse(TopicPartition partition) {
         if (this instanceof Given<T> given) return given.value();
         if (this instanceof OutOfRange<T> outside)

@@ -18,18 +18,18 @@ public interface LogFolders {
     /** Logs on their way to another folder. */
     List<Move> moves();
 
-    /** Where a log is to be made that the node does not have yet. Forgotten when the node ends. */
+    /** Sets the folder for a log that the node does not have yet. The choice is lost when the node stops. */
     void prefer(TopicPartition partition, Path folder);
 
     /** @param failure why it cannot be used; null: it can */
     record Folder(Path path, @Nullable String failure) {}
 
     /**
-     * A log of which a copy is made.
+     * A log that is being copied to another folder.
      *
-     * @param to the folder it goes to
-     * @param bytes copied
-     * @param endOffset what lies below is copied
+     * @param to the target folder
+     * @param bytes the bytes copied so far
+     * @param endOffset the offset below which the log is copied
      */
     record Move(TopicPartition partition, Path to, long bytes, long endOffset) {}
 

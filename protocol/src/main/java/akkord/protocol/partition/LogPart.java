@@ -1,9 +1,9 @@
 package akkord.protocol.partition;
 
 /**
- * Neighbouring offsets of a log.
+ * A range of offsets in a log.
  *
- * @param below the offset behind the last one
- * @param mayHold whether something that is looked for may be there; false is certain
+ * @param below the exclusive end
+ * @param mayHold whether the range may contain a match; false is certain
  */
 public record LogPart(long from, long below, boolean mayHold) {}

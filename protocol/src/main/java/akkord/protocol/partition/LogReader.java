@@ -35,15 +35,15 @@ public interface LogReader {
         return -1;
     }
 
-    /** Where the log begins by now: behind the start in a view that was taken before. */
+    /** The current log start offset, which may be above that of an earlier view. */
     default long logStartOffset() {
         return 0;
     }
 
     /**
-     * The aborted transactions that have records or their marker in {@code from} up to, without, {@code below}; by their markers.
+     * The aborted transactions that overlap the offsets {@code [from, below)}, ordered by their markers.
      *
-     * @throws OffsetOutOfRangeException what was there is deleted by now, so that nobody knows: it must not pass for committed
+     * @throws OffsetOutOfRangeException that range has been deleted, so its records must not be treated as committed
      */
     default List<AbortedTransaction> abortedTransactions(long from, long below) throws IOException {
         return List.of();
@@ -57,31 +57,31 @@ public interface LogReader {
     /** Bytes in all segments. */
     long sizeBytes();
 
-    /** About how many bytes of log the offsets from {@code from} on, up to, without, {@code below} take. */
+    /** Estimates the bytes of the offsets {@code [from, below)}. */
     default long sizeBytes(long from, long below) {
         return from < below ? sizeBytes() : 0;
     }
 
     /**
-     * The part around {@code offset} that can be passed over, or has to be read, by who looks for {@code sought}.
+     * The range around {@code offset} that a search for {@code sought} can skip, or has to read.
      *
-     * @param bytesBefore where the newest record is sought first, a part that has to be read begins about so much before
-     *     {@code offset}, if the log knows a batch there
+     * @param bytesBefore in a backward search, a range that has to be read begins about this many bytes before {@code
+     *     offset}, if the log knows a batch there
      */
     default LogPart part(long offset, Sought sought, int bytesBefore) throws IOException {
         return new LogPart(0, Long.MAX_VALUE, true);
     }
 
-    /** What can be deleted first: whole files from the oldest on, at most so many, and none with a record at or behind {@code below}. */
+    /** The oldest segments, as candidates for deletion: at most {@code atMost}, all entirely below {@code below}. */
     default List<StoredFile> oldestFiles(long below, int atMost) throws IOException {
         return List.of();
     }
 
     /**
-     * A part of a log that is deleted as a whole.
+     * A segment, which is deleted as a whole.
      *
-     * @param latestMillis the latest time of its records, but no later than the last of them was written
-     * @param endOffset behind its last record
+     * @param latestMillis the largest timestamp of its records, capped at the time of its last write
+     * @param endOffset the offset after its last record
      */
     record StoredFile(long bytes, long latestMillis, long endOffset) {}
 

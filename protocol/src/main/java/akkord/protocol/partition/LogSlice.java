@@ -20,8 +20,8 @@ public interface LogSlice extends AutoCloseable {
     int length();
 
     /**
-     * Whether its limit or the end of its file keeps it from going on, and not the end of what can be read: whoever
-     * waits for it to grow does so in vain. An empty slice may be cut short, too.
+     * Whether the slice was limited by its maximum size or the end of its segment, rather than by the end of the
+     * readable log. Waiting would not make it longer. An empty slice may be cut short too.
      */
     default boolean isCutShort() {
         return false;
@@ -38,7 +38,7 @@ public interface LogSlice extends AutoCloseable {
     /** Copies the slice to {@code target}, which must have room for {@link #length()} bytes. */
     void copyTo(ByteBuffer target) throws IOException;
 
-    /** The error for whoever finds that the batch {@code at} bytes into the slice is wrong; also after closing. */
+    /** Builds the exception for a damaged batch {@code at} bytes into the slice. Also works after closing. */
     DamagedLogException damaged(int at, String what);
 
     @Override

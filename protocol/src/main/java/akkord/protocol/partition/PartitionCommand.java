@@ -11,25 +11,27 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a partition replica's actor understands from outside. All of it node-local except {@link Assign}. */
+/** The commands of a partition replica's actor. All are node-local except {@link Assign}. */
 public sealed interface PartitionCommand {
 
     /**
-     * What the controller has decided for this replica; repeated and outdated ones are ignored by epoch.
+     * The controller's state for this replica. Repeated and outdated assignments are recognized by their epoch and
+     * ignored.
      *
-     * @param config what was set on the topic itself, and {@code min.insync.replicas} as it was when that was decided; the
-     *     rest comes from the node's defaults
+     * @param config the topic's own settings, and {@code min.insync.replicas} as it was at the time of the assignment;
+     *     the rest comes from the node's defaults
      */
     record Assign(TopicPartition partition, TopicId topicId, PartitionImage image, Map<String, String> config)
             implements PartitionCommand {}
 
     /**
-     * Write these batches, whole or not at all.
+     * Appends these batches atomically.
      *
-     * @param deadlineMillis by {@link akkord.protocol.time.SteadyTime}; then {@link Acks#ALL} is answered
+     * @param deadlineMillis by {@link akkord.protocol.time.SteadyTime}; after it, {@link Acks#ALL} is answered
      *     REQUEST_TIMED_OUT
-     * @param connection on which they came: what comes again on the same one was refused before. Equal to itself only
-     * @param transaction of what is written in one; null: of anything else
+     * @param connection identifies the client's connection, and equals only itself. A batch that is repeated on the
+     *     same connection was refused before
+     * @param transaction the producer of transactional batches; otherwise null
      */
     record Append(
             BatchBytes batches,
@@ -42,7 +44,7 @@ public sealed interface PartitionCommand {
 
         private static final Object NONE = "no connection";
 
-        /** Of no idempotent producer. */
+        /** For a producer that is not idempotent. */
         public Append(BatchBytes batches, Acks acks, long deadlineMillis, Reply<AppendResult> replyTo) {
             this(batches, acks, deadlineMillis, NONE, null, replyTo);
         }
@@ -55,20 +57,20 @@ public sealed interface PartitionCommand {
     }
 
     /**
-     * Tell {@code fetch} when the high watermark has passed {@code seenHighWatermark}; at once, if it has
-     * already, or if the replica is not the leader in {@code leaderEpoch} any more.
+     * Notifies {@code fetch} when the high watermark has passed {@code seenHighWatermark}; at once if it already has,
+     * or if the replica no longer leads in {@code leaderEpoch}.
      */
     record AwaitRecords(PendingFetch fetch, long seenHighWatermark, int leaderEpoch) implements PartitionCommand {}
 
     /**
-     * As {@link AwaitRecords}, for who reads only what is committed: when the last stable offset has passed {@code
+     * Like {@link AwaitRecords}, for readers of committed records: waits for the last stable offset to pass {@code
      * seenLastStableOffset}.
      */
     record AwaitCommitted(PendingFetch fetch, long seenLastStableOffset, int leaderEpoch) implements PartitionCommand {}
 
     /**
-     * Tell {@code fetch} when the log has grown beyond {@code seenLogEnd}; at once, if it has already, or if the
-     * replica is not the leader in {@code leaderEpoch} any more. For followers, who read what is not committed yet.
+     * Notifies {@code fetch} when the log has grown beyond {@code seenLogEnd}; at once if it already has, or if the
+     * replica no longer leads in {@code leaderEpoch}. For followers, which read uncommitted records.
      */
     record AwaitLogEnd(PendingFetch fetch, long seenLogEnd, int leaderEpoch) implements PartitionCommand {}
 
@@ -92,18 +94,18 @@ public sealed interface PartitionCommand {
     record EndTransaction(TransactionMarker marker, long deadlineMillis, Reply<TransactionEnded> replyTo)
             implements PartitionCommand {}
 
-    /** Tell which idempotent producers the log knows. */
+    /** Lists the idempotent producers that the log knows. */
     record DescribeProducers(Reply<ProducersResult> replyTo) implements PartitionCommand {}
 
     /**
-     * This node hears nothing of most of the others, so that they may have chosen another leader by now; or it does
-     * again. Meanwhile a leader takes nothing on, and whoever waits for the others is sent away.
+     * This node has lost, or regained, contact with most other nodes. While it is cut off another leader may have been
+     * elected, so a leader refuses new writes and fails those that wait for replication.
      */
     record CutOff(boolean cutOff) implements PartitionCommand {}
 
     /**
-     * Keep the log in that folder of the node from now on. It serves on while it is copied; {@link LogFolders} tells how far that
-     * has come. No answer.
+     * Moves the log to that folder of the node. The replica keeps serving during the copy; {@link LogFolders} reports
+     * the progress. Has no reply.
      */
     record MoveLog(Path folder) implements PartitionCommand {}
 
@@ -111,10 +113,10 @@ public sealed interface PartitionCommand {
     record ReportDamage(String message) implements PartitionCommand {}
 
     /**
-     * A stored batch is not what was written, as its checksum tells, though the log can be read and written around it: the replica
-     * is mended as soon as others can do without it.
+     * A stored batch fails its checksum, but the rest of the log is usable. The replica is repaired as soon as the
+     * partition can spare it.
      *
-     * @param offset of the batch, or one before it where that is not known
+     * @param offset the batch's offset, or an earlier one if that is unknown
      */
     record ReportBadBatch(long offset, String message) implements PartitionCommand {}
 
@@ -122,8 +124,8 @@ public sealed interface PartitionCommand {
     record Close(boolean deleteFiles, Reply<Closed> replyTo) implements PartitionCommand {}
 
     /**
-     * The node's shard of replicas stops: as {@link Close}, with the files kept; but a replica that is closed already
-     * stops at once, since the doors have been shut before and nobody can still be looking for it.
+     * The node's shard of replicas stops. Like {@link Close} with the files kept, but an already closed replica stops
+     * at once, since the doors are shut and no request can reach it.
      */
     enum StopWithShard implements PartitionCommand {
         STOP
@@ -146,18 +148,18 @@ public sealed interface PartitionCommand {
             CompactionProgress compaction)
             implements PartitionCommand {
 
-        /** Of a log that is not compacted. */
+        /** For a log that is not compacted. */
         public FollowerFetched(int node, long nodeEpoch, int leaderEpoch, long fetchOffset, long logStartOffset) {
             this(node, nodeEpoch, leaderEpoch, fetchOffset, logStartOffset, CompactionProgress.NONE);
         }
     }
 
     /**
-     * To a follower: what the leader holds from {@code position} on; no bytes where there is nothing more yet.
+     * To a follower: the leader's records from {@code position} on; no bytes if there are none yet.
      *
      * @param highWatermark the leader's
      * @param logStartOffset the leader's
-     * @param compaction of all replicas
+     * @param compaction the progress of all replicas
      */
     record ReplicaRecords(
             FetchPosition position,
@@ -167,16 +169,16 @@ public sealed interface PartitionCommand {
             CompactionProgress compaction)
             implements PartitionCommand {
 
-        /** Of a partition that is not compacted. */
+        /** For a partition that is not compacted. */
         public ReplicaRecords(FetchPosition position, BatchBytes batches, long highWatermark, long logStartOffset) {
             this(position, batches, highWatermark, logStartOffset, CompactionProgress.NONE);
         }
     }
 
-    /** To a follower: its log is not a beginning of the leader's ({@link FollowerAgreement.Diverging}). */
+    /** To a follower: its log is not a prefix of the leader's ({@link FollowerAgreement.Diverging}). */
     record Diverged(FetchPosition position, LogReader.EpochEnd leaders) implements PartitionCommand {}
 
-    /** To a follower: the leader's log begins behind its end, or has nothing in common with it. */
+    /** To a follower: the leader's log begins above the follower's end, or has nothing in common with it. */
     record OutOfRange(FetchPosition position, long leaderLogStartOffset) implements PartitionCommand {}
 
     /** To a follower: the fetch from {@code position} was refused or could not be sent. */

@@ -6,19 +6,19 @@ import akkord.protocol.domain.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a partition replica lets anyone read at one moment. The replica's actor replaces it whole; readers
- * take it without a message and without a lock.
+ * An immutable snapshot of a partition replica's state. The replica's actor replaces it as a whole; readers get it
+ * without a message or a lock.
  *
- * @param role what the replica does now
+ * @param role the replica's current role
  * @param lastLedEpoch the latest leader epoch in which the replica led in this process; -1 if it never did
- * @param epochStartOffset of a leader, the end of its log when its epoch began: until its high watermark has come so far
- *     it may lie below what the leader before has told; else 0
+ * @param epochStartOffset for a leader, its log end when its epoch began; otherwise 0. Until the high watermark reaches
+ *     it, the high watermark may be below the previous leader's
  * @param offlineReason why it does not serve, when {@code role} is OFFLINE
  * @param logStartOffset the first offset kept
  * @param highWatermark consumers read below it
  * @param lastStableOffset consumers of committed records read below it
  * @param logEndOffset the offset the next record will get
- * @param log the records, null when OFFLINE before the log could be opened
+ * @param log the records; null when OFFLINE before the log could be opened
  */
 public record PartitionView(
         TopicPartition partition,
@@ -37,7 +37,7 @@ public record PartitionView(
 
     private static final int NEVER = -1;
 
-    /** One that leads all its log, or never did. */
+    /** A view of a leader whose epoch began at offset 0, or of a replica that never led. */
     public PartitionView(
             TopicPartition partition,
             TopicId topicId,
@@ -66,17 +66,22 @@ public record PartitionView(
                 log);
     }
 
-    /** Whether it has not just handed over to another: who comes to it may have heard sooner that it is to lead. */
+    /**
+     * Whether this is a follower that has not just handed over leadership. A client may then have learned before it
+     * that it is the new leader.
+     */
     public boolean mayBeAboutToLead() {
         return role == Role.FOLLOWER && (lastLedEpoch == NEVER || lastLedEpoch < leaderEpoch - 1);
     }
 
-    /** False for a new leader whose high watermark may still lie below what the leader before has told its readers. */
+    /**
+     * False for a new leader whose high watermark may still be below the one that the previous leader gave its readers.
+     */
     public boolean knowsCommittedEnd() {
         return highWatermark >= epochStartOffset;
     }
 
-    /** What a replica does. */
+    /** A replica's role. */
     public enum Role {
         LEADER,
         FOLLOWER,

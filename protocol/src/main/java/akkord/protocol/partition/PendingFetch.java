@@ -15,20 +15,23 @@ public final class PendingFetch {
     private final Runnable onReady;
 
     /**
-     * @param minBytes complete when this many bytes have been offered
-     * @param onReady run once, by whoever completes it; must not block
+     * @param minBytes the fetch completes when this many bytes have been offered
+     * @param onReady runs once, on the completing thread; must not block
      */
     public PendingFetch(long minBytes, Runnable onReady) {
         this.bytesMissing = new AtomicLong(minBytes);
         this.onReady = onReady;
     }
 
-    /** Is offered what can be read beyond {@code seen}, and completed when the partition changes otherwise. */
+    /**
+     * Asks the partition to offer the bytes that become readable after {@code seen}, and to complete this fetch on any
+     * other change.
+     */
     public void awaitRecords(LocalPartition partition, PartitionView seen) {
         partition.actor().tell(new PartitionCommand.AwaitRecords(this, seen.highWatermark(), seen.leaderEpoch()));
     }
 
-    /** As {@link #awaitRecords}, of what is committed: what transactions that are still open write is not offered. */
+    /** Like {@link #awaitRecords}, but records of open transactions are not offered. */
     public void awaitCommitted(LocalPartition partition, PartitionView seen) {
         partition.actor().tell(new PartitionCommand.AwaitCommitted(this, seen.lastStableOffset(), seen.leaderEpoch()));
     }
@@ -43,7 +46,7 @@ public final class PendingFetch {
         if (done.compareAndSet(false, true)) onReady.run();
     }
 
-    /** Nobody waits any more; partitions forget it. */
+    /** Whether the fetch has completed, so that partitions can drop it. */
     public boolean isDone() {
         return done.get();
     }

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is looked for, as far as a log may know of a part of it that nothing like that is there.
+ * The criteria of a search that a log can use to skip parts of itself.
  *
- * @param key null: any
+ * @param key null for any
  * @param sinceMillis the earliest timestamp
- * @param untilMillis all timestamps are earlier
- * @param isNewestFirst whether the search goes towards the log's beginning
+ * @param untilMillis the exclusive upper bound of the timestamps
+ * @param isNewestFirst whether the search goes towards the log's start
  */
 public record Sought(@Nullable ByteString key, long sinceMillis, long untilMillis, boolean isNewestFirst) {}

@@ -1,4 +1,7 @@
-/** How a partition replica is spoken to: the commands of its actor, and the view anyone may read without asking it. */
+/**
+ * The interface of a partition replica: the commands of its actor, and the view that any thread can read without a
+ * message.
+ */
 @NullMarked
 package akkord.protocol.partition;
 

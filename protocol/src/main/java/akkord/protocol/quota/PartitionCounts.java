@@ -3,7 +3,10 @@ package akkord.protocol.quota;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.metadata.MetadataImage;
 
-/** What a change of a topic counts against {@code controller_mutation_rate}, by the cluster as it is before. */
+/**
+ * The number of partitions that a topic change counts against {@code controller_mutation_rate}, given the metadata
+ * before it.
+ */
 public record PartitionCounts(MetadataImage image, BrokerSettings settings) {
     /** @param partitions below 1: the default */
     public long created(int partitions) {

@@ -18,14 +18,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the clients of one node have used of their quotas, at all doors together. Any thread; never waits. */
+/** Tracks the quota usage of one node's clients, across all doors. Thread-safe; never blocks. */
 public final class QuotaLedger {
-    /** Of a door that nobody has quotas at. */
+    /** For a door without quotas. */
     public static final QuotaLedger NONE =
             new QuotaLedger(() -> MetadataImage.EMPTY, () -> BrokerSettings.DEFAULTS, 0, () -> 0);
 
     private static final double NANOS_PER_PERCENT = 1e7;
-    /** Of an account and its bucket, without the names. */
+    /** The estimated size of an account and its bucket, without the names. */
     private static final int ACCOUNT_BYTES = 250;
 
     private final Supplier<MetadataImage> image;
@@ -41,8 +41,9 @@ public final class QuotaLedger {
     private record Account(QuotaKind kind, QuotaEntity holder) {}
 
     /**
-     * @param image as it is at the moment
-     * @param memoryBytesMax clients choose their ids freely: beyond this the accounts that were not used for longest are forgotten
+     * @param image supplies the current metadata
+     * @param memoryBytesMax limits the accounts, since clients choose their ids freely; the least recently used are
+     *     evicted
      */
     public QuotaLedger(
             Supplier<MetadataImage> image,
@@ -75,10 +76,10 @@ public final class QuotaLedger {
     }
 
     /**
-     * Counts what a client has used.
+     * Records a client's usage.
      *
-     * @param amount bytes, partitions, or nanoseconds of a thread, as the kind has it; 0 only asks
-     * @return how long the client has to pause now, in nanoseconds
+     * @param amount bytes, partitions or thread nanoseconds, depending on the kind; 0 only queries
+     * @return how long the client must be throttled, in nanoseconds
      */
     public long use(Caller caller, String clientId, QuotaKind kind, long amount) {
         QuotaShare share = share(caller, clientId, kind);
@@ -86,7 +87,7 @@ public final class QuotaLedger {
         long now = clockNanos.getAsLong();
         TokenBucket bucket = bucket(kind, share, now);
         if (kind != QuotaKind.REQUEST_PERCENTAGE) return bucket.use((double) amount, share.limit(), now);
-        // KIP-124: one pause of the collector must not silence a client for minutes
+        // KIP-124: one GC pause must not throttle a client for minutes.
         return Math.min(windowNanos, bucket.use(amount / NANOS_PER_PERCENT, share.limit(), now));
     }
 
@@ -103,22 +104,27 @@ public final class QuotaLedger {
     }
 
     /**
-     * Counts a new connection against the quota of its address and against {@code max.connection.creation.rate} (KIP-612).
+     * Counts a new connection against the quota of its address and against {@code max.connection.creation.rate}
+     * (KIP-612).
      *
-     * @return how long it waits before it is read, in nanoseconds; empty: it is too far above one of them, and it is closed
+     * @return how long to wait before reading from it, in nanoseconds; empty if it is so far above a limit that it must
+     *     be closed
      */
     public OptionalLong connect(InetAddress address) {
         long now = clockNanos.getAsLong();
         OptionalLong own = connectAmongNodes(address);
         int ofAll = settings.get().integer("max.connection.creation.rate");
         if (own.isEmpty() || ofAll == Integer.MAX_VALUE) return own;
-        // at least one a second, as in Kafka: else nobody could come to raise it again
+        // At least one per second, as in Kafka, so that an operator can still connect to raise the limit.
         OptionalLong all =
                 allConnections.useWithin(TimeUnit.SECONDS.toNanos((long) burstSeconds), 1, Math.max(1, ofAll), now);
         return all.isEmpty() ? all : OptionalLong.of(Math.max(own.getAsLong(), all.getAsLong()));
     }
 
-    /** The same at a listener that nodes have for themselves: the node's rate is left out, or clients could keep followers away. */
+    /**
+     * Like {@link #connect}, for a listener reserved for nodes. Ignores the node-wide rate, or clients could lock
+     * followers out.
+     */
     public OptionalLong connectAmongNodes(InetAddress address) {
         QuotaShare share = QuotaShare.ofAddress(quotas(), address);
         if (share == null) return OptionalLong.of(0);

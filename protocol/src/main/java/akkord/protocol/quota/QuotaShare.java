@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The quota that applies to a client, by Kafka's order of precedence.
  *
- * @param sharedBy who counts against it together: all clients of a user, all users of a client id, or just that pair
+ * @param sharedBy the entity whose clients share it: a user, a client id, or that pair
  */
 record QuotaShare(QuotaEntity sharedBy, double limit) {
     /** The user counts before the client id, a name before the default, and the default before no name. Null: none applies. */

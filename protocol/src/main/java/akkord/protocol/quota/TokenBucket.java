@@ -4,24 +4,24 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What has been used of one rate: a client's quota, or a throttle of replication. It drains at the rate, which may change at any time,
- * and whoever has filled it above the burst pauses until it is down to that. Over a long time this gives the same pauses as Kafka's
- * sampled rates do (KIP-13, KIP-599). Any thread.
+ * The usage of one rate: a client quota or a replication throttle. The bucket drains at the rate, which may change at
+ * any time. A caller that fills it above the burst pauses until it has drained to the burst. In the long run this gives
+ * the same pauses as Kafka's sampled rates (KIP-13, KIP-599). Thread-safe.
  */
 public final class TokenBucket {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** What {@code throttle_time_ms} can say. */
+    /** The largest value of {@code throttle_time_ms}. */
     private static final double PAUSE_NANOS_MAX = Integer.MAX_VALUE * 1e6;
 
-    /** A portion is what flows in this time. */
+    /** A portion is the amount that the rate allows in this time. */
     private static final long PORTION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long WAIT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final double burstSeconds;
 
-    /** Below 0 by what was granted and is not used yet. */
+    /** Negative while granted bytes are unused. */
     private double used;
 
     private long drainedAtNanos;
@@ -42,7 +42,7 @@ public final class TokenBucket {
         return Math.max(1, (int) (bytesPerSecond * (PORTION_NANOS / NANOS_PER_SECOND)));
     }
 
-    /** What may be used now without a pause; below 0 during one. */
+    /** The amount that may be used now without a pause; negative during a pause. */
     synchronized double left(double perSecond, long nowNanos) {
         // threads read the clock before they come here, so it may seem to go back
         long passedNanos = Math.max(0, nowNanos - drainedAtNanos);
@@ -66,22 +66,28 @@ public final class TokenBucket {
         return OptionalLong.empty();
     }
 
-    /** 0: a portion may go now; else when to ask again, which is soon, so that a new rate holds at once. */
+    /**
+     * Returns 0 if a portion may be sent now, or else how long to wait before asking again. The wait is short, so that
+     * a new rate applies at once.
+     */
     public long waitNanos(long bytesPerSecond, long nowNanos) {
         long pauseNanos = use(0, (double) bytesPerSecond, nowNanos);
         if (bytesPerSecond == 0) return PORTION_NANOS;
         return pauseNanos == 0 ? 0 : Math.max(WAIT_NANOS_MIN, Math.min(PORTION_NANOS, pauseNanos));
     }
 
-    /** A batch cannot be cut, so this may be more than is left: the next portion waits until that is paid. */
+    /**
+     * Takes the bytes even if they exceed what is left, since a batch cannot be split. The next portion waits for the
+     * debt.
+     */
     public synchronized void take(long bytes) {
         used += (double) bytes;
     }
 
     /**
-     * So many may go besides the rate.
+     * Allows {@code bytes} in addition to the rate.
      *
-     * @param savedMax bounds what this adds to the burst
+     * @param savedMax limits how much this adds to the burst
      */
     public synchronized void grant(long bytes, long savedMax) {
         used = Math.max(used - (double) bytes, (double) -savedMax);

@@ -23,13 +23,13 @@ public interface ReplicaFetchers {
     };
 
     /**
-     * Fetch from there, in the place of anything asked before for that partition, and tell {@code replica} what comes:
-     * {@code ReplicaRecords}, {@code Diverged}, {@code OutOfRange} or {@code FollowFailed}. Until records have come
-     * it keeps asking by itself, whatever happens to the connection; once they have, or it was refused, not before
-     * it is called again, and of what was refused just now after a pause.
+     * Fetches from that position, replacing any earlier request for the partition, and sends the result to {@code
+     * replica}: {@code ReplicaRecords}, {@code Diverged}, {@code OutOfRange} or {@code FollowFailed}. Keeps fetching,
+     * across connection failures, until records arrive or the fetch is refused; then waits for the next call. A
+     * partition that was just refused is fetched again after a backoff.
      */
     void follow(TopicPartition partition, TopicId topicId, FetchPosition from, ActorRef<PartitionCommand> replica);
 
-    /** Fetch no more of it. What is on its way may still come. */
+    /** Stops fetching the partition. A response in flight may still be delivered. */
     void unfollow(TopicPartition partition);
 }

@@ -1,6 +1,6 @@
 /**
- * How the followers of a node get their leaders' bytes, as the partitions see it: they say what they follow and from
- * where, and are given batches. Who carries them is not known here.
+ * The interface through which a node's followers fetch from their leaders: they give a position and receive batches.
+ * Knows nothing of the transport.
  */
 @NullMarked
 package akkord.protocol.replica;

@@ -6,23 +6,26 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.partition.LogReader.StoredFile;
 import java.util.List;
 
-/** Between the node that leads a topic's partition 0, and watches over its budget, and those that lead the others. */
+/**
+ * The messages between the node that leads a topic's partition 0, which enforces the topic's size budget, and the other
+ * partitions' leaders.
+ */
 public sealed interface BudgetMessage extends ControllerMessage {
 
-    /** Tell what your partitions have. Who leads one of them no more leaves it out. */
+    /** Requests the sizes and oldest segments of these partitions. A node omits those that it no longer leads. */
     record TellStored(TopicId topic, List<Integer> partitions, ActorRef<BudgetMessage> replyTo)
             implements BudgetMessage {}
 
     /** The answer to {@link TellStored}. */
     record Stored(TopicId topic, List<StoredPartition> partitions) implements BudgetMessage {}
 
-    /** These records are the oldest of their topic, which takes more than it may. No answer. */
+    /** Deletes the oldest records of a topic that exceeds its budget. Has no reply. */
     record DeleteOldest(TopicId topic, List<DeleteBelow> partitions) implements BudgetMessage {}
 
     /**
-     * @param bytes of the whole log
-     * @param oldest what could go first, oldest first
-     * @param hasMore whether more could go after these
+     * @param bytes the size of the whole log
+     * @param oldest the segments that could be deleted first, oldest first
+     * @param hasMore whether more segments could be deleted after these
      */
     record StoredPartition(int partition, long bytes, List<StoredFile> oldest, boolean hasMore) {}
 

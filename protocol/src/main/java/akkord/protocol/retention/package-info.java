@@ -1,4 +1,4 @@
-/** What nodes tell each other so that all partitions of a topic share one budget of bytes. */
+/** The messages by which all partitions of a topic share one budget of bytes. */
 @NullMarked
 package akkord.protocol.retention;
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a record must be like to be found: all of it. */
+/** The conditions of a search. A record must meet all of them. */
 public final class Conditions {
 
     /** Each option widens the search. */
@@ -30,11 +30,11 @@ public final class Conditions {
     private final boolean includesAborted;
 
     /**
-     * @param key the whole of it; null: any, or none
-     * @param headers each is there; one without a value with any
-     * @param texts each is somewhere in the key or in the value, as they are written or with the escapes of JSON decoded
+     * @param key the exact key; null matches any key, or none
+     * @param headers each must be present; one without a value matches any value
+     * @param texts each must occur in the key or the value, as written or with JSON escapes decoded
      * @param sinceMillis the earliest timestamp
-     * @param untilMillis all timestamps are earlier
+     * @param untilMillis the exclusive upper bound of the timestamps
      */
     public Conditions(
             @Nullable ByteString key,
@@ -68,12 +68,16 @@ public final class Conditions {
         return new Sought(key, sinceMillis, untilMillis, isNewestFirst);
     }
 
-    /** @param latestMillis of its records; below 0: not known */
+    /**
+     * Whether a batch may contain a match.
+     *
+     * @param latestMillis its largest timestamp; negative if unknown
+     */
     boolean mayHoldIn(long latestMillis) {
         return latestMillis < 0 || latestMillis >= sinceMillis;
     }
 
-    /** The record where {@code batch} stands, if it is as it must be. */
+    /** The current record of {@code batch} if it matches; otherwise null. */
     @Nullable
     Hit find(BatchReader batch) throws DamagedBatchException {
         long timestamp = batch.timestampMillis();

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A record that is as it was sought, with bytes of its own: those of its batch are used for the next. */
+/** A matching record. Its bytes are copied, since the batch's buffer is reused. */
 public record Hit(
         long offset,
         long timestampMillis,
@@ -13,7 +13,7 @@ public record Hit(
         @Nullable ByteString value,
         List<RecordHeader> headers) {
 
-    /** Beside its key, its value and its headers. */
+    /** The size of a hit without its key, value and headers. */
     private static final int OVERHEAD_BYTES = 64;
 
     static Hit copyOf(
@@ -36,7 +36,7 @@ public record Hit(
         return ByteString.copyFrom(bytes.asReadOnlyByteBuffer());
     }
 
-    /** About what it takes in memory and in an answer. */
+    /** The approximate size in memory and in a response. */
     long sizeInBytes() {
         long bytes = OVERHEAD_BYTES + size(key) + size(value);
         for (RecordHeader header : headers) bytes += header.name().size() + size(header.value());

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Some batches of a log in memory, of which one at a time is unpacked. */
+/** Some batches of a log in memory. They are decompressed one at a time. */
 final class LogPiece {
 
     private final LogSlice slice;
@@ -34,7 +34,11 @@ final class LogPiece {
         this.aborted = new AbortedBatches(log, isEmpty() ? 0 : baseOffset(0), isEmpty() ? 0 : endOffset());
     }
 
-    /** From the batch on that holds {@code offset}, or the next one. @param target as large as the last piece needed it */
+    /**
+     * Reads from the batch that holds {@code offset}, or the next one.
+     *
+     * @param target the previous piece's buffer, reused if it is large enough
+     */
     static LogPiece read(LogReader log, long offset, long below, int bytesMax, ByteBuffer target) throws IOException {
         try (LogSlice slice = log.read(offset, below, bytesMax, true)) {
             ByteBuffer bytes = target.capacity() < slice.length()
@@ -45,7 +49,7 @@ final class LogPiece {
         }
     }
 
-    /** To be used for the next piece, when this one is not needed any more. */
+    /** The buffer, for reuse once this piece is no longer needed. */
     ByteBuffer bytes() {
         return bytes;
     }
@@ -66,14 +70,14 @@ final class LogPiece {
         return RecordBatch.lastOffset(bytes, batches.get(batch)) + 1;
     }
 
-    /** Behind the last batch. */
+    /** The offset after the last batch. */
     long endOffset() {
         return endOffset(count() - 1);
     }
 
     /**
-     * Gives what is found in a batch, in its order, until {@code taker} has enough. Returns false if not all of it could be read,
-     * because of its producer or its size.
+     * Passes a batch's hits to {@code taker}, in order, until it returns false. Returns false if the batch was written
+     * malformed or is too large to decompress.
      */
     boolean search(int batch, Conditions conditions, int decompressedBytesMax, Predicate<Hit> taker)
             throws IOException {

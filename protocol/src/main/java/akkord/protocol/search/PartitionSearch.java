@@ -10,8 +10,8 @@ import java.util.Deque;
 import java.util.function.BooleanSupplier;
 
 /**
- * The way of one search through one partition's log, a step at a time: what is left of it is always one range of offsets. In
- * memory it has a piece of the log, one unpacked batch, and what the step has found. Steps follow each other, on any thread.
+ * One search through one partition's log, done in steps. The remaining work is always one range of offsets. It holds
+ * one piece of the log, one decompressed batch and the step's hits in memory. Steps run one at a time, on any thread.
  */
 public final class PartitionSearch {
 
@@ -23,16 +23,16 @@ public final class PartitionSearch {
     private final int decompressedBytesMax;
     private long from;
     private long below;
-    /** Has to be read: the log has said so. */
+    /** The last range that the log has classified as one to read or to skip. */
     private LogPart part = new LogPart(0, 0, true);
 
     private ByteBuffer buffer = NONE;
 
     /**
-     * @param from the first offset to look at
-     * @param below the one behind the last
-     * @param pieceBytes of log that are read at a time; others get their turn in between
-     * @param decompressedBytesMax of one batch; a larger one counts as unreadable
+     * @param from the first offset to search
+     * @param below the exclusive end
+     * @param pieceBytes the bytes read at a time; other work gets its turn between pieces
+     * @param decompressedBytesMax a batch that decompresses to more counts as unreadable
      */
     public PartitionSearch(
             Conditions conditions,
@@ -49,12 +49,12 @@ public final class PartitionSearch {
         this.decompressedBytesMax = decompressedBytesMax;
     }
 
-    /** What is left begins with it. */
+    /** The start of the remaining range. */
     public long from() {
         return from;
     }
 
-    /** What is left ends before it. */
+    /** The exclusive end of the remaining range. */
     public long below() {
         return below;
     }
@@ -64,14 +64,14 @@ public final class PartitionSearch {
     }
 
     /**
-     * Goes on until nothing is left, {@code step} is full, or {@code mayGoOn}, which is asked after each piece, says no.
+     * Searches until the range is exhausted, {@code step} is full, or {@code mayContinue} returns false after a piece.
      *
-     * @param readable the end of what may be read: of a batch, and not before {@link #below}
+     * @param readable the end of the readable log: a batch boundary at or above {@link #below}
      */
     public void next(LogReader log, long readable, SearchStep step, BooleanSupplier mayGoOn) throws IOException {
         try {
             do {
-                // what was deleted meanwhile is not missed
+                // Skip records that were deleted meanwhile.
                 from = Math.max(from, log.logStartOffset());
                 if (!isOver()) look(log, readable, step);
             } while (!isOver() && !step.isFull() && mayGoOn.getAsBoolean());
@@ -121,12 +121,12 @@ public final class PartitionSearch {
     private void lookBack(LogReader log, long readable, SearchStep step) throws IOException {
         long start = Math.max(from, part.from());
         LogPiece piece = read(log, start, readable, step);
-        // a part is larger than a piece where the log knows it badly: its last piece is the one to begin with
+        // Where the log's index is sparse, a part is larger than a piece: advance to its last piece.
         while (!piece.isEmpty() && piece.endOffset() < below) {
             long next = piece.endOffset();
             piece = read(log, next, readable, step);
             if (piece.isEmpty() || piece.baseOffset(0) >= below) {
-                // nothing is there
+                // The rest of the range is empty.
                 below = next;
                 return;
             }
@@ -139,7 +139,10 @@ public final class PartitionSearch {
         below = Math.min(below, start);
     }
 
-    /** As many as there is room for, the last ones; returns whether that was all, and there is room for more. */
+    /**
+     * Adds as many of the batch's last hits as fit, newest first. Returns whether all fitted and there is room for
+     * more.
+     */
     private boolean addBackwards(LogPiece piece, int batch, SearchStep step) throws IOException {
         Deque<Hit> last = new ArrayDeque<>();
         SearchStep.Room room = step.room();

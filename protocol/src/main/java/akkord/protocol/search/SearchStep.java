@@ -3,7 +3,7 @@ package akkord.protocol.search;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a part of the way through a log has brought, for one answer. Used by one thread at a time. */
+/** The results of one step of a search, for one response. Used by one thread at a time. */
 public final class SearchStep {
 
     private final int bytesMax;
@@ -15,7 +15,7 @@ public final class SearchStep {
     private int unreadableBatches;
     private boolean hasLeftSome;
 
-    /** @param bytesMax of what is found; a single larger record is let in */
+    /** @param bytesMax limits the total size of the hits; a single larger record is still accepted */
     public SearchStep(int bytesMax, long hitsMax) {
         this.bytesMax = bytesMax;
         this.hitsMax = hitsMax;
@@ -26,17 +26,17 @@ public final class SearchStep {
         return hits;
     }
 
-    /** Of log. */
+    /** The bytes of log that were read. */
     public long bytesRead() {
         return bytesRead;
     }
 
-    /** Of log that was not read, since nothing that is sought can be there. */
+    /** The bytes of log that were skipped because they cannot contain a match. */
     public long bytesSkipped() {
         return bytesSkipped;
     }
 
-    /** Of which nobody can tell what is in them. */
+    /** The number of batches that could not be searched. */
     public int unreadableBatches() {
         return unreadableBatches;
     }
@@ -66,7 +66,7 @@ public final class SearchStep {
         return new Room(bytesMax - bytes, hitsMax - hits.size());
     }
 
-    /** What is left for the hits of a batch whose last ones come first. */
+    /** The room that is left for the hits of one batch in a backward search. */
     final class Room {
 
         private long bytes;
@@ -82,7 +82,7 @@ public final class SearchStep {
             hits--;
         }
 
-        /** It is left for the next answer. */
+        /** Defers the hit to the next response. */
         void leave(Hit hit) {
             bytes += hit.sizeInBytes();
             hits++;

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.Arrays;
 
 /**
- * Bytes to be found in others, without any of them being decoded. Where the last of them does not fit, it says how far they can be
- * moved on (Horspool), so that long texts are passed over faster than they can be read.
+ * A byte string that is searched for in other bytes, without decoding, by Horspool's algorithm. A mismatch at its last
+ * byte allows a skip, so long texts are found without reading every byte.
  */
 final class SoughtText {
 

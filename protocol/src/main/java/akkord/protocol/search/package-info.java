@@ -1,6 +1,6 @@
 /**
- * Finding records in a partition's log by what is in them: what a record must be like ({@link akkord.protocol.search.Conditions}),
- * and the way through the log ({@link akkord.protocol.search.PartitionSearch}). Knows the log by its reader, and no door.
+ * Searches a partition's log by record content: the criteria ({@link akkord.protocol.search.Conditions}) and the scan
+ * ({@link akkord.protocol.search.PartitionSearch}). Knows the log through its reader, and no door.
  */
 @NullMarked
 package akkord.protocol.search;

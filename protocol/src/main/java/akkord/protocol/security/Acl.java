@@ -10,7 +10,7 @@ public record Acl(ResourcePattern pattern, String principal, String host, Operat
     public static final String EVERYBODY = "User:*";
     public static final String ANY_HOST = "*";
 
-    /** A denial counts before whatever allows. */
+    /** DENY takes precedence over ALLOW. */
     public enum Permission {
         ALLOW,
         DENY
@@ -23,7 +23,7 @@ public record Acl(ResourcePattern pattern, String principal, String host, Operat
                 || (permission == Permission.ALLOW && operation.implies(wanted));
     }
 
-    /** Sent or stored; rather too many. */
+    /** An upper estimate of the serialized size. */
     public long estimatedBytes() {
         return 130 + 3L * (pattern.name().length() + principal.length() + host.length());
     }

@@ -2,7 +2,7 @@ package akkord.protocol.security;
 
 import org.jspecify.annotations.Nullable;
 
-/** Chooses ACLs to list or delete. What is null matches anything; principal and host are compared as text. */
+/** Selects ACLs to list or delete. A null field matches anything; principal and host are compared as text. */
 public record AclFilter(
         @Nullable ResourceType type,
         @Nullable String name,

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A caller whom ACLs apply to, and the rules by which they do (those of Kafka's StandardAuthorizer, KIP-801). Pure, and may be
- * sent and stored: a group's coordinator judges by it what a member's regular expression may find.
+ * A caller to which ACLs apply, with the rules of Kafka's StandardAuthorizer (KIP-801). A plain value that may be sent
+ * and stored: a group's coordinator uses it to limit the topics that a member's regular expression matches.
  *
  * @param host an IP address
- * @param allowedWithoutAcls {@code allow.everyone.if.no.acl.found}, at the node that the caller has come to
+ * @param allowedWithoutAcls {@code allow.everyone.if.no.acl.found} on the node that the caller connected to
  */
 public record AclSubject(String principal, String host, boolean allowedWithoutAcls) {
-    /** Ends a name that no literal pattern has. */
+    /** A suffix that makes a name match no literal pattern. */
     private static final String UNNAMED = "\0";
 
     /** No ACL of the resource denies it, and one allows it. */
@@ -28,7 +28,7 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
         return allowed;
     }
 
-    /** Whether there can be a resource of the type on which it may (KIP-679). */
+    /** Whether the operation is allowed on at least one possible resource of the type (KIP-679). */
     public boolean mayOnAny(Operation operation, ResourceType type, Acls acls) {
         return may(operation, new Resource(type, UNNAMED), acls)
                 || Stream.concat(acls.patterns(principal).stream(), acls.patterns(Acl.EVERYBODY).stream())
@@ -36,7 +36,7 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
                         .anyMatch(pattern -> may(operation, sample(pattern), acls));
     }
 
-    /** Whether there can be none on which it may not. Looks at every pattern. */
+    /** Whether the operation is allowed on every possible resource of the type. Checks every pattern. */
     public boolean mayOnAll(Operation operation, ResourceType type, Acls acls) {
         return may(operation, new Resource(type, UNNAMED), acls)
                 && acls.patterns().stream()
@@ -49,7 +49,7 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
         return new Resource(pattern.type(), pattern.prefixed() ? pattern.name() + UNNAMED : pattern.name());
     }
 
-    /** Its rights as long as the ACLs are these, without audit lines. */
+    /** The caller's rights under these ACLs, without audit logging. */
     public Rights under(Acls acls) {
         return new Rights() {
             @Override

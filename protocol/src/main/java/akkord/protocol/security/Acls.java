@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All ACLs of a cluster, immutable. Finding those of a resource takes one lookup for each length that prefixes have. Neither that nor a
- * change costs more where there are many others: both are done on threads that everybody waits for.
+ * All ACLs of a cluster, immutable. Finding those of a resource takes one lookup per distinct prefix length. Neither
+ * lookups nor changes get slower with the number of other ACLs, since both run on shared threads.
  */
 public final class Acls {
     public static final Acls NONE =

@@ -1,9 +1,9 @@
 package akkord.protocol.security;
 
-/** Says what callers may do. A node has one, which all of its doors ask. */
+/** Gives each caller its rights. A node has one, which all its doors use. */
 @FunctionalInterface
 public interface Authorizer {
-    /** Of a node without {@code authorizer.class.name}: everybody may do everything. */
+    /** For a node without {@code authorizer.class.name}: allows everything. */
     Authorizer NONE = (caller, request) -> Rights.ALL;
 
     /** @param request the request kind or method, for the audit line */

@@ -3,11 +3,11 @@ package akkord.protocol.security;
 import java.net.InetAddress;
 
 /**
- * Who has sent a request.
+ * The sender of a request.
  *
- * @param principal type and name, as ACLs have it: {@code User:alice}
- * @param address where the connection comes from
- * @param node it has proved to be a node of this cluster, to which no ACL and no quota applies
+ * @param principal type and name, as in ACLs: {@code User:alice}
+ * @param address the connection's remote address
+ * @param node whether it has authenticated as a node of this cluster, to which no ACL and no quota applies
  */
 public record Caller(String principal, InetAddress address, boolean node) {
     public static final String USER_PREFIX = "User:";

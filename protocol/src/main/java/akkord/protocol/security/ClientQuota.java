@@ -8,7 +8,7 @@ import java.util.Map;
  * @param limits none, in a {@link SecurityChange}: the entity is forgotten
  */
 public record ClientQuota(QuotaEntity entity, Map<QuotaKind, Double> limits) {
-    /** Sent or stored; rather too many. */
+    /** An upper estimate of the serialized size. */
     public long estimatedBytes() {
         return 70 + 3L * entity.toString().length() + 40L * limits.size();
     }

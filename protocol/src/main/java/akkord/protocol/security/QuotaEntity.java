@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a quota is for: a user, a client id, a client id of a user, or an address. A part that is null is not named.
+ * The subject of a quota: a user, a client id, a client id of a user, or an address. Unused parts are null.
  *
- * @param ip is kept as {@link java.net.InetAddress#getHostAddress} writes it
+ * @param ip in the form of {@link java.net.InetAddress#getHostAddress}
  */
 public record QuotaEntity(
         @Nullable Name user,

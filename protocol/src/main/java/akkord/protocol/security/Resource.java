@@ -7,7 +7,7 @@ public record Resource(ResourceType type, String name) {
     /** Has this name in Kafka's ACLs and tools. */
     public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 
-    /** A sentence must fit a string of the protocol, whatever name a client has sent. */
+    /** Error messages must fit a protocol string, however long a name the client has sent. */
     private static final int SHOWN_CHARS_MAX = 300;
 
     public static Resource topic(String name) {
@@ -22,7 +22,7 @@ public record Resource(ResourceType type, String name) {
         return new Resource(ResourceType.TRANSACTIONAL_ID, name);
     }
 
-    /** For sentences: "topic orders". */
+    /** For messages: "topic orders". */
     @Override
     public String toString() {
         if (type == ResourceType.CLUSTER) return "the cluster";

@@ -26,7 +26,7 @@ public enum ResourceType {
     DELEGATION_TOKEN,
     USER;
 
-    /** What can be done with one. */
+    /** The operations that apply to this type. */
     public Set<Operation> operations() {
         return switch (this) {
             case TOPIC -> EnumSet.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);

@@ -9,11 +9,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one caller may do. Every question is answered from the ACLs as they are at that moment, on any thread and without waiting, so
- * a stream may keep its rights and ask again.
+ * The rights of one caller. Every check uses the current ACLs, is thread-safe and does not block, so a stream may keep
+ * its rights and check again.
  */
 public interface Rights {
-    /** Of nodes, and of everybody where there is no authorizer. */
+    /** The rights of nodes, and of all callers if there is no authorizer. */
     Rights ALL = new Rights() {
         @Override
         public boolean allows(Operation operation, Resource resource) {
@@ -31,16 +31,16 @@ public interface Rights {
         }
     };
 
-    /** Without an audit line: to leave out of a list what the caller has not named. */
+    /** Checks without audit logging, for filtering resources that the caller has not named out of a list. */
     boolean allows(Operation operation, Resource resource);
 
     /** Whether there can be a resource of the type on which the operation is allowed. */
     boolean allowsAny(Operation operation, ResourceType type);
 
-    /** Whether there can be no resource of the type on which it is refused. */
+    /** Whether the operation is allowed on every possible resource of the type. */
     boolean allowsAll(Operation operation, ResourceType type);
 
-    /** As {@link #allows}, with an audit line: for what the caller has asked to do. */
+    /** Like {@link #allows}, with audit logging, for operations that the caller has requested. */
     default boolean authorize(Operation operation, Resource resource) {
         return allows(operation, resource);
     }
@@ -71,12 +71,12 @@ public interface Rights {
         return null;
     }
 
-    /** The way back from {@link #subject()}. */
+    /** The inverse of {@link #subject()}. */
     static Rights of(@Nullable AclSubject subject, Acls acls) {
         return subject == null ? ALL : subject.under(acls);
     }
 
-    /** Names the resource: only for one that the caller has named itself. */
+    /** The message names the resource, so use it only for one that the caller has named itself. */
     static Refusal refusal(Operation operation, Resource resource) {
         return new Refusal(
                 resource.type().error(),

@@ -5,7 +5,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** What is kept of a password (RFC 5802, section 3): enough to check it, not enough to log in with. */
+/** The stored form of a password (RFC 5802, section 3): enough to check it, but not to log in. */
 @SuppressWarnings("ArrayRecordComponent") // compared by content, below
 public record ScramCredential(
         ScramMechanism mechanism, int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The difference between two {@link SecurityImage}s, as the journal keeps it and nodes are told it.
+ * The difference between two {@link SecurityImage}s, as stored in the journal and sent to nodes.
  *
  * @param users new, changed or removed, each whole
  * @param quotas the same, by entity
@@ -49,7 +49,7 @@ public record SecurityChange(List<User> users, List<Acl> addedAcls, List<Acl> re
         return parts.stream().map(some).flatMap(List::stream).distinct().toList();
     }
 
-    /** Sent or stored; rather too many. */
+    /** An upper estimate of the serialized size. */
     public long estimatedBytes() {
         return users.stream().mapToLong(User::estimatedBytes).sum()
                 + addedAcls.stream().mapToLong(Acl::estimatedBytes).sum()

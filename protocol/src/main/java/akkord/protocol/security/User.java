@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Somebody who logs in with a password.
+ * A user who logs in with a password.
  *
- * @param credentials at most one for each mechanism; none, in a {@link SecurityChange}: the user is removed
+ * @param credentials at most one per mechanism; in a {@link SecurityChange}, none means that the user is removed
  */
 public record User(String name, List<ScramCredential> credentials) {
     /** For all mechanisms. Takes milliseconds: not for an event loop. */
@@ -25,7 +25,7 @@ public record User(String name, List<ScramCredential> credentials) {
                 .findFirst();
     }
 
-    /** Sent or stored; rather too many. */
+    /** An upper estimate of the serialized size. */
     public long estimatedBytes() {
         return 40
                 + 3L * name.length()

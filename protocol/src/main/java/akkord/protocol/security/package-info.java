@@ -1,7 +1,7 @@
 /**
- * The words of security that all doors share: who calls ({@link akkord.protocol.security.Caller}), what a caller may do
- * ({@link akkord.protocol.security.Rights}), and the users, ACLs and quotas that the controller keeps
- * ({@link akkord.protocol.security.SecurityImage}). Plain values; the metadata image holds them, so they know only the domain.
+ * The security types that all doors share: the caller ({@link akkord.protocol.security.Caller}), its rights ({@link
+ * akkord.protocol.security.Rights}), and the users, ACLs and quotas that the controller keeps ({@link
+ * akkord.protocol.security.SecurityImage}). Plain values; the metadata image holds them, so they know only the domain.
  */
 @NullMarked
 package akkord.protocol.security;

@@ -3,8 +3,8 @@ package akkord.protocol.share;
 import com.fasterxml.jackson.annotation.JsonFormat;
 
 /**
- * Offsets from {@code first} to {@code last}, both included, that nobody gets any more though nobody has accepted them:
- * each of them is to be told in the group's dead-letter topic (KIP-1191). Crosses into the journal.
+ * The offsets from {@code first} to {@code last}, inclusive, that were given up without being accepted. Each is to be
+ * written to the group's dead-letter topic (KIP-1191). Stored in the journal.
  *
  * @param deliveries how often they were delivered
  */

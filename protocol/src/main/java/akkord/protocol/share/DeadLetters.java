@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 public interface DeadLetters {
 
     /**
-     * Writes a record for each offset of {@code letters}, in their order, or for the first of them. What was written may be
-     * written again: nobody looks for copies. Never fails, and does not block.
+     * Writes a record for each offset of {@code letters}, in order, or for a prefix of them. Duplicates are possible
+     * and are not detected. Never fails, and does not block.
      */
     CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters);
 
     /**
-     * @param count so many offsets, from the first on, are in the topic on every in-sync replica
-     * @param why the rest is not; null: there is no reason, and it may be tried at once
+     * @param count how many offsets, from the first on, are in the topic on every in-sync replica
+     * @param why why the rest was not written; null if there was no error, and it may be retried at once
      */
     record Copied(long count, @Nullable Refusal why) {}
 }

@@ -1,10 +1,10 @@
 package akkord.protocol.share;
 
 /**
- * What the leader of a partition can show.
+ * The readable range of a partition's leader.
  *
- * @param start the log's start offset
+ * @param start the log start offset
  * @param end the first offset that cannot be read yet: the high watermark
- * @param leaderEpoch in which it leads
+ * @param leaderEpoch the leader's epoch
  */
 public record ReadableLog(long start, long end, int leaderEpoch) {}

@@ -9,19 +9,19 @@ import java.util.function.Function;
 public interface ShareAccess {
 
     /**
-     * Sends the command to the keeper of {@code key} and completes with its answer. Fails with {@link
-     * akkord.protocol.domain.RefusedException} COORDINATOR_NOT_AVAILABLE when none has answered in time, or the node that
-     * may have been asked is gone: what was asked may or may not have been done. Commands that one thread sends to one
-     * keeper arrive in their order.
+     * Sends the command to the keeper of {@code key} and completes with its reply. Fails with {@link
+     * akkord.protocol.domain.RefusedException} COORDINATOR_NOT_AVAILABLE after a timeout, or if the node that may have
+     * received it is gone; the command may or may not have been executed then. Commands from one thread to one keeper
+     * arrive in order.
      */
     <R> CompletionStage<R> ask(ShareKey key, Function<ActorRef<R>, ShareCommand> command);
 
-    /** Sends what is not answered. It may be lost. */
+    /** Sends a command that has no reply. It may be lost. */
     void tell(ShareKey key, ShareCommand command);
 
     /**
-     * Completes with true once there may be something to acquire for whoever sees {@code readable}; with false when so
-     * much time has passed, or nobody knows.
+     * Completes with true once {@code readable} may have records to acquire; with false after {@code atMost}, or if
+     * that cannot be determined.
      */
     CompletionStage<Boolean> awaitAvailable(ShareKey key, ReadableLog readable, Duration atMost);
 }

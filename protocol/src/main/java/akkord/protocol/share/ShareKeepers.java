@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What members of share groups ask of the keepers of their partitions, whichever door they came in by. Any thread. */
+/** The requests of share group members to the keepers of their partitions, for all doors. Thread-safe. */
 public final class ShareKeepers {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShareKeepers.class);
@@ -33,10 +33,10 @@ public final class ShareKeepers {
     /** Where a group begins to read a partition. */
     public interface Beginning {
 
-        /** At the partition's start, so that nobody need look. */
+        /** Whether the group begins at the log start, which needs no lookup. */
         boolean isEarliest();
 
-        /** The offset otherwise. */
+        /** Looks up the start offset in the other cases. */
         CompletionStage<Long> find();
     }
 
@@ -44,7 +44,7 @@ public final class ShareKeepers {
         return shares.get();
     }
 
-    /** Fails when no keeper has answered, or it is not known where the group begins. */
+    /** Fails if the keeper does not answer, or the group's start offset cannot be determined. */
     public CompletableFuture<Acquired> acquire(
             String memberId, ShareKey key, ReadableLog readable, int recordsMax, Beginning from) {
         long atFirst = from.isEarliest() ? readable.start() : Acquire.UNKNOWN;
@@ -67,7 +67,7 @@ public final class ShareKeepers {
                 .toCompletableFuture();
     }
 
-    /** What of a batch that the member is sent nobody has. */
+    /** Acquires the available records in the rest of a batch that is sent to the member. */
     public CompletableFuture<Acquired> acquireRest(String memberId, ShareKey key, OffsetRange rest) {
         return shares.get()
                 .<Acquired>ask(key, replyTo -> new AcquireRest(memberId, rest, replyTo))
@@ -82,7 +82,11 @@ public final class ShareKeepers {
         if (!ranges.isEmpty()) shares.get().tell(key, new GiveBack(memberId, ranges));
     }
 
-    /** Fails when no keeper has answered. @param batches count all or not at all */
+    /**
+     * Fails if the keeper does not answer.
+     *
+     * @param batches applied atomically
+     */
     public CompletionStage<Acknowledged> acknowledge(String memberId, ShareKey key, List<AckBatch> batches) {
         return shares.get().ask(key, replyTo -> new Acknowledge(memberId, batches, replyTo));
     }
@@ -118,7 +122,7 @@ public final class ShareKeepers {
                 .toList();
     }
 
-    /** What it has is for others. Its locks time out otherwise: nothing is lost by that but time. */
+    /** Releases the member's records for other members. If that fails, their locks expire, which only costs time. */
     public void releaseAll(String memberId, ShareKey key) {
         shares.get()
                 .<Released>ask(key, replyTo -> new ReleaseAll(memberId, replyTo))

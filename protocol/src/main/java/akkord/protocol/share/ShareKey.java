@@ -2,7 +2,7 @@ package akkord.protocol.share;
 
 import akkord.protocol.domain.TopicIdPartition;
 
-/** A share-partition: what one group reads of one partition. */
+/** A share-partition: one partition as one share group reads it. */
 public record ShareKey(String group, TopicIdPartition partition) {
 
     @Override

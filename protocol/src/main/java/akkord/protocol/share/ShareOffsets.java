@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where share groups stand, for those who look after them: a group's coordinator knows of which partitions there is state,
- * and the keeper of each has it. Only a group without members is changed. What is changed in several steps can be asked for
- * again when one of them has failed. Any thread.
+ * Administers the offsets of share groups. A group's coordinator knows which partitions have state, and each
+ * partition's keeper holds that state. Only a group without members is changed. A change of several steps can be
+ * retried after one has failed. Thread-safe.
  */
 public final class ShareOffsets {
 
@@ -46,27 +46,27 @@ public final class ShareOffsets {
         this.shares = shares;
     }
 
-    /** @param why the keeper has not answered, and {@code state} says nothing */
+    /** @param why set if the keeper did not answer; {@code state} is meaningless then */
     public record Stand(
             TopicIdPartition partition,
             State state,
             @Nullable Refusal why) {}
 
     /**
-     * @param why nothing was changed
-     * @param refused partitions of which it is not known to have been changed
+     * @param why set if nothing was changed
+     * @param refused the partitions whose change is not confirmed
      */
     public record Changed(@Nullable Refusal why, Map<TopicIdPartition, Refusal> refused) {}
 
-    /** Of which partitions there is state. Fails as {@link GroupAccess#ask}. */
+    /** The partitions for which the group has state. Fails like {@link GroupAccess#ask}. */
     public CompletionStage<SharesDescribed> shares(String group) {
         return groups.get().ask(group, GroupCommand.DescribeShares::all);
     }
 
     /**
-     * Whether the group is to begin at the partition's start, whatever it is set to: its topic got it when the group knew the
-     * topic already, and records may have been written before anybody of the group saw that it is there. Fails as {@link
-     * GroupAccess#ask}.
+     * Whether the group must begin at the partition's start, whatever its settings say. That is so if the partition was
+     * added after the group knew the topic, since records may have been written before any member noticed it. Fails
+     * like {@link GroupAccess#ask}.
      */
     public static CompletionStage<Boolean> beginsAtStart(GroupAccess groups, ShareKey share) {
         return groups.<SharesDescribed>ask(
@@ -74,7 +74,7 @@ public final class ShareOffsets {
                 .thenApply(SharesDescribed::later);
     }
 
-    /** In the order they are given. Never fails. */
+    /** Reads the state of each partition, in the given order. Never fails. */
     public CompletionStage<List<Stand>> read(String group, List<TopicIdPartition> partitions) {
         return each(partitions, partition -> shares.get()
                 .<State>ask(new ShareKey(group, partition), ShareCommand.ReadState::new)
@@ -84,9 +84,9 @@ public final class ShareOffsets {
     }
 
     /**
-     * The group begins anew at these offsets; it is made if there is none. Fails as {@link GroupAccess#ask}.
+     * Resets the group's start offsets, and creates the group if necessary. Fails like {@link GroupAccess#ask}.
      *
-     * @param metadataVersion of the cluster's image in which there are such partitions
+     * @param metadataVersion the version of a metadata image that contains the partitions
      */
     public CompletionStage<Changed> set(String group, Map<TopicIdPartition, Long> starts, long metadataVersion) {
         GroupRequest.KeepShares keep =
@@ -104,9 +104,9 @@ public final class ShareOffsets {
     }
 
     /**
-     * The group has never read these topics: all of which there is state. Fails as {@link GroupAccess#ask}.
+     * Deletes the group's state of these topics. Fails like {@link GroupAccess#ask}.
      *
-     * @param known of the group, a moment ago; of these topics nothing is missing
+     * @param known all partitions of these topics for which the group has just reported state
      */
     public CompletionStage<Changed> forget(String group, Collection<TopicIdPartitions> known) {
         return forgetStates(group, known).thenCompose(changed -> {
@@ -129,11 +129,11 @@ public final class ShareOffsets {
                 .thenApply(ShareReply.Forgotten::why));
     }
 
-    /** A group of any type, with all there is of it. Fails as {@link GroupAccess#ask}. */
+    /** Deletes a group of any type with all its state. Fails like {@link GroupAccess#ask}. */
     public CompletionStage<Deleted> delete(String group) {
         return shares(group).thenCompose(known -> {
             boolean hasStates = known.why() == null && known.phase() == GroupPhase.EMPTY;
-            // states first: a group of the same name must not go on where this one stood
+            // Delete the states first, so that a new group with the same name does not inherit them.
             return hasStates
                     ? forgetStates(group, known.partitions()).thenCompose(changed -> deleteAlone(group, changed))
                     : groups.get().ask(group, GroupCommand.Delete::new);
@@ -147,7 +147,7 @@ public final class ShareOffsets {
                 .orElseGet(() -> groups.get().ask(group, GroupCommand.Delete::new));
     }
 
-    /** @param what completes with why it was not done, or null */
+    /** @param what completes with the refusal, or with null on success */
     private static CompletionStage<Changed> change(
             Collection<TopicIdPartition> partitions,
             Function<TopicIdPartition, CompletionStage<@Nullable Refusal>> what) {
@@ -162,7 +162,11 @@ public final class ShareOffsets {
                 });
     }
 
-    /** Some at a time, so that no node is flooded. @param what does not fail */
+    /**
+     * Runs {@code what} for a limited number of partitions at a time, so that no node is flooded.
+     *
+     * @param what must not fail
+     */
     private static <R> CompletionStage<List<R>> each(
             List<TopicIdPartition> partitions, Function<TopicIdPartition, CompletionStage<R>> what) {
         CompletionStage<List<R>> done = CompletableFuture.completedFuture(new ArrayList<>());

@@ -4,14 +4,14 @@ import akkord.protocol.domain.Refusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the keeper of a share-partition answers. {@code why} is null when what was asked for was done. */
+/** The replies of a share-partition's keeper. {@code why} is null on success. */
 public sealed interface ShareReply extends ShareMessage {
 
     /**
-     * @param ranges what the member has now, in the order of the offsets; nobody else gets it while the locks last.
-     *     There need not be a record at each of the offsets
+     * @param ranges the acquired offsets, ascending; no other member gets them while the locks last. Some offsets may
+     *     have no record
      * @param lockMillis how long the member has to acknowledge
-     * @param startOffset where the group stands; -1: it has never read the partition, and it was not said where it begins
+     * @param startOffset the group's start offset; -1 if it has never read the partition and no start was given
      */
     record Acquired(@Nullable Refusal why, List<AcquiredRange> ranges, int lockMillis, long startOffset)
             implements ShareReply {
@@ -33,7 +33,7 @@ public sealed interface ShareReply extends ShareMessage {
 
     record Released(@Nullable Refusal why) implements ShareReply {}
 
-    /** There may be something to acquire; others may be faster. */
+    /** There may be records to acquire, unless another member is faster. */
     record Available() implements ShareReply {}
 
     /**
@@ -47,7 +47,11 @@ public sealed interface ShareReply extends ShareMessage {
 
         public static final long NEVER_READ = -1;
 
-        /** How many records the group has yet to be done with. @param logEnd first offset that cannot be read */
+        /**
+         * The number of records that the group has yet to finish.
+         *
+         * @param logEnd the first offset that cannot be read
+         */
         public long lag(long logEnd) {
             return startOffset == NEVER_READ ? -1 : Math.max(0, logEnd - startOffset - done);
         }

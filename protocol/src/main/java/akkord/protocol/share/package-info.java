@@ -1,7 +1,7 @@
 /**
- * How the keeper of a share-partition is spoken to: of one partition of a topic, as one share group (KIP-932) reads it.
- * Commands and answers cross nodes, since a keeper runs wherever its shard does; whoever asks need not know where
- * ({@link akkord.protocol.share.ShareAccess}).
+ * The messages of a share-partition's keeper, which holds the state of one partition as one share group (KIP-932) reads
+ * it. They cross nodes, since a keeper runs wherever its shard does; {@link akkord.protocol.share.ShareAccess} hides
+ * its location.
  */
 @NullMarked
 package akkord.protocol.share;

@@ -5,12 +5,12 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets work that nobody is in a hurry for have the processors that others leave. (Linux takes no notice of the priorities that Java
- * gives to threads.) Threads that do such work call it after each piece of a few milliseconds; they may share one.
+ * Limits background work to the CPU time that other work leaves idle, since Linux ignores Java's thread priorities. A
+ * thread calls it after each few milliseconds of work; several threads may share an instance.
  */
 public final class SpareTime {
 
-    /** Also on a machine that is busy for days the work gets done. */
+    /** The minimum share, so that the work progresses even on a machine that is busy for days. */
     static final double SHARE_LEAST = 0.1;
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -22,7 +22,11 @@ public final class SpareTime {
     private long workedNanos;
     private double share = 1;
 
-    /** Pauses for as long as the others need. @param nanos so long the piece has taken */
+    /**
+     * Sleeps as long as the current CPU load requires.
+     *
+     * @param nanos how long the last piece of work took
+     */
     public void worked(long nanos) throws InterruptedException {
         long rest = Math.min(REST_NANOS_MAX, restNanos(nanos, shareNow(nanos)));
         if (rest > 0) TimeUnit.NANOSECONDS.sleep(rest);

@@ -3,8 +3,8 @@ package akkord.protocol.time;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What pauses and deadlines are reckoned by, so that nobody waits for longer, or gives up sooner, because the machine's
- * clock was set. The time of records is another matter: that is what the clock shows.
+ * A monotonic clock for pauses and deadlines, so that setting the machine's clock neither lengthens nor shortens them.
+ * Record timestamps use the wall clock instead.
  */
 public final class SteadyTime {
 
@@ -14,8 +14,8 @@ public final class SteadyTime {
     private SteadyTime() {}
 
     /**
-     * Milliseconds since 1970 by the clock as it was when the process began, and one more with each that has passed since.
-     * Comparable within this process only.
+     * The wall-clock time at the start of the process plus the milliseconds elapsed since. Comparable within this
+     * process only.
      */
     public static long millis() {
         return BEGAN_MILLIS + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - BEGAN_NANOS);

@@ -1,4 +1,4 @@
-/** Time to wait by, apart from the time of records. Knows nothing. */
+/** A monotonic clock for deadlines, and the pacing of background work. Knows nothing else of Akkord. */
 @NullMarked
 package akkord.protocol.time;
 

@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who knows how a transaction has ended, of those that were told together.
+ * The partitions and groups of one request that have confirmed a transaction's marker.
  *
  * @param transaction its {@link TransactionNumber}
- * @param why the others do not; null: there are no others
+ * @param why why the others have not; null if all have
  */
 public record MarkersAnswered(
         int transaction,

@@ -38,22 +38,22 @@ public interface TransactionAccess {
     };
 
     /**
-     * Sends the command to the coordinator of {@code transactionalId} and completes with its answer. Fails with {@link
-     * akkord.protocol.domain.RefusedException} NOT_COORDINATOR when none has answered in time, or the node that may
-     * have been asked is gone: what was asked may or may not have been done.
+     * Sends the command to the coordinator of {@code transactionalId} and completes with its reply. Fails with {@link
+     * akkord.protocol.domain.RefusedException} NOT_COORDINATOR after a timeout, or if the node that may have received
+     * it is gone; the command may or may not have been executed then.
      *
-     * @param atMost how long the answer may take
+     * @param atMost the timeout
      */
     <R> CompletionStage<R> ask(
             String transactionalId, Duration atMost, Function<ActorRef<R>, TransactionCommand> command);
 
-    /** As above, with the patience that is usual. */
+    /** The same with the default timeout. */
     <R> CompletionStage<R> ask(String transactionalId, Function<ActorRef<R>, TransactionCommand> command);
 
     /** Every transactional id of the cluster, in no order. Fails as {@link #ask}. */
     CompletionStage<List<TransactionListing>> list();
 
-    /** Of these, those that this node coordinates: the lists of all nodes together have each once. */
+    /** The ids that this node coordinates. The lists of all nodes together contain each id once. */
     CompletionStage<List<TransactionListing>> listHere();
 
     /**

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import org.jspecify.annotations.Nullable;
 
-/** What the coordinator of a transactional id understands. */
+/** The commands of a transactional id's coordinator. */
 public sealed interface TransactionCommand extends TransactionMessage {
 
     record InitProducer(TransactionRequest.InitProducer request, ActorRef<TransactionReply.ProducerGiven> replyTo)
@@ -36,10 +36,14 @@ public sealed interface TransactionCommand extends TransactionMessage {
         }
     }
 
-    /** Look after what is open: whoever coordinated it before may have died with it. @param atMillis when that was found */
+    /**
+     * Wakes the coordinator to resume open work, which its predecessor may have left when it died.
+     *
+     * @param atMillis when the wake-up was found to be due
+     */
     record Wake(long atMillis) implements TransactionCommand {}
 
-    /** The shard moves elsewhere, or nobody has asked for long. */
+    /** The shard moves elsewhere, or the coordinator has been idle for long. */
     enum Stop implements TransactionCommand {
         STOP
     }

@@ -3,28 +3,31 @@ package akkord.protocol.transaction;
 import akka.actor.typed.ActorRef;
 import java.util.List;
 
-/** What the directory of transactional ids understands: coordinators tell it of theirs, whoever asks for a list is told. */
+/**
+ * The commands of the directory of transactional ids. Coordinators announce their ids to it, and it answers list
+ * requests.
+ */
 public sealed interface TransactionDirectoryCommand extends TransactionMessage {
 
     record Announce(DirectoryEntry entry, ActorRef<Announced> replyTo) implements TransactionDirectoryCommand {}
 
-    /** It is on record. */
+    /** Confirms that the entry is stored. */
     record Announced(DirectoryEntry entry) implements TransactionMessage {}
 
     /**
-     * Asks for a part of the list ({@link akkord.protocol.domain.ListParts}).
+     * Requests a part of the list ({@link akkord.protocol.domain.ListParts}).
      *
-     * @param after the last transactional id of the part before; empty: there was none
+     * @param after the last transactional id of the previous part; empty for the first part
      */
     record ListEntries(String after, ActorRef<Entries> replyTo) implements TransactionDirectoryCommand {}
 
-    /** @param more whether there are others behind these */
+    /** @param more whether further parts follow */
     record Entries(List<DirectoryEntry> entries, boolean more) implements TransactionMessage {}
 
-    /** Have those looked after whose time has come, and all that are in use. */
+    /** Wakes the coordinators that are due, and those of all ids in use. */
     record WakeDue(long nowMillis) implements TransactionDirectoryCommand {}
 
-    /** Asks for nothing but that the directory runs: whenever it begins to, it has all looked after that are in use. */
+    /** Only makes sure that the directory runs. At each start it wakes the coordinators of all ids in use. */
     record Start() implements TransactionDirectoryCommand {}
 
     /** The shard moves elsewhere. */

@@ -1,9 +1,9 @@
 package akkord.protocol.transaction;
 
 /**
- * How a transaction ends, as each of its partitions and groups is told.
+ * The end of a transaction, as sent to each of its partitions and groups.
  *
- * @param epoch in which the producer goes on: what comes in an earlier one is refused from then on
- * @param transaction its {@link TransactionNumber}; NONE: whichever is open, because somebody ends it by force
+ * @param epoch the producer's next epoch; writes with an earlier one are refused from then on
+ * @param transaction its {@link TransactionNumber}; NONE forces the end of whichever transaction is open
  */
 public record TransactionMarker(long producerId, short epoch, int transaction, boolean commits) {}

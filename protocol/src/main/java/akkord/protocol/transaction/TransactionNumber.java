@@ -1,12 +1,12 @@
 package akkord.protocol.transaction;
 
 /**
- * Numbers the transactions of a transactional id, so that what belongs to one is never taken for another's: a producer's
- * epoch may hold for many. Behind 2147483647 comes 0.
+ * Numbers the transactions of a transactional id, since one producer epoch may span many and their writes must not be
+ * confused. Wraps from 2147483647 to 0.
  */
 public final class TransactionNumber {
 
-    /** Of no transaction. */
+    /** No transaction. */
     public static final int NONE = -1;
 
     private static final int HALF_OF_ALL = 1 << 30;
@@ -17,7 +17,6 @@ public final class TransactionNumber {
         return (number + 1) & Integer.MAX_VALUE;
     }
 
-    /** Of the transaction before it. */
     public static int previous(int number) {
         return (number - 1) & Integer.MAX_VALUE;
     }

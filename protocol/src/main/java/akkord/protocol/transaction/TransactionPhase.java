@@ -1,14 +1,14 @@
 package akkord.protocol.transaction;
 
-/** Where a transactional id stands; {@link #text} is what Kafka calls it. */
+/** The state of a transactional id; {@link #text} is Kafka's name for it. */
 public enum TransactionPhase {
     /** Its producer has an id and has not written anything yet. */
     EMPTY("Empty"),
     ONGOING("Ongoing"),
-    /** Decided: partitions and groups are being told. */
+    /** The outcome is decided, and the markers are being sent to the partitions and groups. */
     PREPARE_COMMIT("PrepareCommit"),
     PREPARE_ABORT("PrepareAbort"),
-    /** All of them have it on record. */
+    /** All partitions and groups have stored the marker. */
     COMPLETE_COMMIT("CompleteCommit"),
     COMPLETE_ABORT("CompleteAbort"),
     /** There is no such transactional id. */

@@ -5,7 +5,7 @@ import akkord.protocol.domain.TopicIdPartition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the coordinator of a transactional id answers. {@code why} is null when what was asked for was done. */
+/** The replies of a transactional id's coordinator. {@code why} is null on success. */
 public sealed interface TransactionReply extends TransactionMessage {
 
     record ProducerGiven(@Nullable Refusal why, long producerId, short epoch) implements TransactionReply {
@@ -15,7 +15,11 @@ public sealed interface TransactionReply extends TransactionMessage {
         }
     }
 
-    /** All that was named is part of the transaction, or nothing of it. @param transaction its {@link TransactionNumber} */
+    /**
+     * Either all requested partitions or groups are part of the transaction, or none.
+     *
+     * @param transaction its {@link TransactionNumber}
+     */
     record Joined(@Nullable Refusal why, int transaction) implements TransactionReply {
 
         public static Joined refused(Refusal why) {
@@ -23,7 +27,11 @@ public sealed interface TransactionReply extends TransactionMessage {
         }
     }
 
-    /** The outcome is on record, and will reach everybody. @param producerId and epoch to go on with */
+    /**
+     * The outcome is stored, and will reach all partitions and groups.
+     *
+     * @param producerId the id with which the producer continues, in {@code epoch}
+     */
     record Ended(@Nullable Refusal why, long producerId, short epoch) implements TransactionReply {
 
         public static Ended refused(Refusal why) {
@@ -32,9 +40,9 @@ public sealed interface TransactionReply extends TransactionMessage {
     }
 
     /**
-     * @param phase DEAD: there is no such transactional id
-     * @param startMillis when the open transaction began, -1 if there is none
-     * @param partitions that are, or have to be told of the end
+     * @param phase DEAD if there is no such transactional id
+     * @param startMillis when the open transaction began; -1 if there is none
+     * @param partitions those in the open transaction, or those that still need its marker
      */
     record Described(
             TransactionPhase phase,

@@ -6,15 +6,15 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is asked of the coordinator of a transactional id. */
+/** The requests to a transactional id's coordinator. */
 public sealed interface TransactionRequest {
 
     /**
-     * Gives the producer an id and an epoch; whoever had them before is fenced, and its transaction aborted.
+     * Gives the producer an id and an epoch. Fences the previous producer and aborts its transaction.
      *
-     * @param timeoutMillis after which a transaction is aborted
-     * @param producerId that the producer has, and would like to go on with in a new epoch; {@link #UNKNOWN}: none
-     * @param number null: the request is not ordered by a number
+     * @param timeoutMillis the time after which a transaction is aborted
+     * @param producerId the producer's current id, if it wants to continue with a new epoch; otherwise {@link #UNKNOWN}
+     * @param number null if the request is not ordered by a number
      */
     record InitProducer(
             int timeoutMillis,
@@ -32,9 +32,9 @@ public sealed interface TransactionRequest {
     }
 
     /**
-     * These are written to from now on. Begins the transaction if none is open.
+     * Adds partitions to the transaction, and begins it if none is open.
      *
-     * @param onlyCheck whether they must be part of it already: nothing is changed
+     * @param onlyCheck only verify that they are already part of it, and change nothing
      */
     record AddPartitions(long producerId, short epoch, List<TopicIdPartition> partitions, boolean onlyCheck)
             implements TransactionRequest {}
@@ -42,6 +42,6 @@ public sealed interface TransactionRequest {
     /** As {@link AddPartitions}, of a consumer group whose offsets are committed with the transaction. */
     record AddGroup(long producerId, short epoch, String group, boolean onlyCheck) implements TransactionRequest {}
 
-    /** @param bumpsEpoch whether the producer goes on in another epoch, which it is told (KIP-890) */
+    /** @param bumpsEpoch whether the producer continues in a new epoch, which the reply contains (KIP-890) */
     record End(long producerId, short epoch, boolean commits, boolean bumpsEpoch) implements TransactionRequest {}
 }

@@ -1,9 +1,9 @@
 package akkord.protocol.transaction;
 
 /**
- * Who writes in a transaction.
+ * The producer of a transactional write.
  *
- * @param joins whether a partition or group becomes part of the transaction by being written to (KIP-890); else its producer has
- *     named it to the coordinator before
+ * @param joins whether a write implicitly adds its partition or group to the transaction (KIP-890); otherwise the
+ *     producer has added it at the coordinator before
  */
 public record TransactionalProducer(String transactionalId, boolean joins) {}

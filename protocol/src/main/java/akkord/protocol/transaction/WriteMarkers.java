@@ -5,9 +5,9 @@ import akkord.protocol.domain.TopicIdPartition;
 import java.util.List;
 
 /**
- * What a node is told that leads partitions of a transaction: end it in all of them.
+ * Asks a node to write a transaction's marker to these partitions, which it leads.
  *
- * @param withinMillis then it is answered, whoever has not answered by then
+ * @param withinMillis the node replies after this time even if some partitions have not answered
  */
 public record WriteMarkers(
         TransactionMarker marker,

@@ -1,7 +1,7 @@
 /**
- * How the coordinator of a transactional id is spoken to, and what it has partitions and groups do in the end. Commands and
- * answers cross nodes, since a coordinator runs wherever its shard does; whoever asks need not know where
- * ({@link akkord.protocol.transaction.TransactionAccess}).
+ * The messages of a transactional id's coordinator, and the markers that it sends to partitions and groups. They cross
+ * nodes, since a coordinator runs wherever its shard does; {@link akkord.protocol.transaction.TransactionAccess} hides
+ * its location.
  */
 @NullMarked
 package akkord.protocol.transaction;

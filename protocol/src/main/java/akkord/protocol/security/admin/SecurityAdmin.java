@@ -36,9 +36,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Has the controller change users, ACLs and quotas, and answers once this node's image shows the change: one result for each thing
- * asked, in its order. A stage fails as {@link ControllerAccess#ask} does. The caller's rights are the door's to check.
- * What is too much for one message between nodes goes in parts, one after the other.
+ * Asks the controller to change users, ACLs and quotas, and completes once this node's image shows the change, with one
+ * result per item, in order. Fails like {@link ControllerAccess#ask}. The door must check the caller's rights. A
+ * request that is too large for one message is sent in consecutive parts.
  */
 public final class SecurityAdmin {
     /** ACLs that nothing enforces would make a cluster look safe. */
@@ -46,10 +46,10 @@ public final class SecurityAdmin {
             ErrorCode.SECURITY_DISABLED,
             "this node enforces no ACLs: set authorizer.class.name to org.apache.kafka.metadata.authorizer.StandardAuthorizer on all nodes");
 
-    /** Of one user, ACL, filter or quota, as estimated: names of some 2,000 characters. */
+    /** The limit on the estimated size of one user, ACL, filter or quota: names of about 2,000 characters. */
     private static final int ENTRY_BYTES_MAX = 8 << 10;
 
-    /** The sentence of a refusal, beside the names in it. */
+    /** The size of a refusal's message, without the names in it. */
     private static final int RESULT_BYTES = 200;
 
     private static final SecurityResult TOO_LONG = SecurityResult.refused(
@@ -84,7 +84,7 @@ public final class SecurityAdmin {
 
     public CompletionStage<List<SecurityResult>> createAcls(List<Acl> acls) {
         if (!authorizer.isEnabled()) return refused(acls, NO_AUTHORIZER);
-        // denials go first: between two parts nobody has a right that it has neither before nor after
+        // Denials go first, so that between two parts no caller has a right that it lacks both before and after.
         List<Acl> ordered = acls.stream()
                 .sorted(Comparator.comparing(Acl::permission).reversed())
                 .toList();
@@ -129,7 +129,7 @@ public final class SecurityAdmin {
                 metadata.await(image -> image.version() >= last, shownWithin).handle((image, tooLate) -> results));
     }
 
-    /** The places of all entries that are not too long. */
+    /** Splits the indexes of the entries into parts, omitting entries that are too long. */
     private static <T> List<List<Integer>> parts(List<T> asked, ToLongFunction<T> bytes) {
         List<List<Integer>> parts = new ArrayList<>();
         long room = 0;

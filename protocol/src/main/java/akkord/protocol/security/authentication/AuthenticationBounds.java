@@ -3,11 +3,13 @@ package akkord.protocol.security.authentication;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
-/** What those may cost who have not shown who they are; each is explained at {@code akkord.authentication} in reference.conf. */
+/**
+ * Limits on the resources that unauthenticated clients may use; see {@code akkord.authentication} in reference.conf.
+ */
 public record AuthenticationBounds(
         Duration timeout, int connectionsMax, int requestBytesMax, int waitingMax, Duration jwksTimeout) {
 
-    /** For a listener that asks nobody. */
+    /** For a listener without authentication. */
     public static final AuthenticationBounds UNUSED = new AuthenticationBounds(Duration.ZERO, 0, 0, 0, Duration.ZERO);
 
     /** @param config the whole configuration of the node */

@@ -1,6 +1,8 @@
 package akkord.protocol.security.authentication;
 
-/** Somebody has not shown who they are. The message may be told to them; neither it nor {@link #reason} holds a secret. */
+/**
+ * Authentication has failed. The message may be sent to the client; neither it nor {@link #reason} contains a secret.
+ */
 public final class AuthenticationException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -31,7 +33,7 @@ public final class AuthenticationException extends RuntimeException {
         return reason;
     }
 
-    /** What a stranger has sent, fit for one line of the log. */
+    /** Quotes, shortens and sanitizes untrusted text for one line of the log. */
     public static String quoted(String text) {
         return '"'
                 + text.substring(0, Math.min(text.length(), QUOTED_CHARS_MAX)).replaceAll("[\\p{C}\\v]", "?")

@@ -7,11 +7,11 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks of one listener. None blocks. A stage fails with {@link AuthenticationException}, or with {@link
- * java.util.concurrent.RejectedExecutionException} when too many wait.
+ * The authentication checks of one listener. None blocks. A stage fails with {@link AuthenticationException}, or with
+ * {@link java.util.concurrent.RejectedExecutionException} if too many checks are queued.
  *
- * @param passwords null where neither PLAIN nor SCRAM is enabled
- * @param tokens null where OAUTHBEARER is not
+ * @param passwords null if neither PLAIN nor SCRAM is enabled
+ * @param tokens null if OAUTHBEARER is not enabled
  * @param certificates null without TLS
  */
 public record Authenticator(
@@ -20,7 +20,7 @@ public record Authenticator(
         @Nullable BearerTokens tokens,
         @Nullable CertificateNames certificates) {
 
-    /** It knows nobody. */
+    /** Accepts no password and no token. */
     public static final Authenticator NONE = new Authenticator(List.of(), null, null, null);
 
     public CompletionStage<Identity> password(String user, String password) {
@@ -32,9 +32,9 @@ public record Authenticator(
     }
 
     /**
-     * Anonymous where the client has shown none.
+     * The identity in the client's certificate; anonymous if it sent none.
      *
-     * @throws AuthenticationException no rule makes a user of its subject
+     * @throws AuthenticationException no mapping rule matches the certificate's subject
      */
     public Identity certificate(SSLSession session) {
         return certificates == null ? Identity.ANONYMOUS : certificates.of(session);

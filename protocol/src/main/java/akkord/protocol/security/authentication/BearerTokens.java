@@ -36,12 +36,15 @@ public final class BearerTokens {
 
     private static final String KEYS = "sasl.oauthbearer.jwks.endpoint.url";
 
-    /** A token comes with every call of gRPC; its signature is checked so often, and after each refresh of the keys. */
+    /**
+     * How long a verified token is cached, since every gRPC call carries one. A refresh of the keys ends the caching
+     * earlier.
+     */
     private static final long CONFIRMED_MILLIS = 60_000;
 
     private static final int CONFIRMED_MAX = 10_000;
 
-    /** The library's own sentences quote the token. */
+    /** Replaces the library's messages, which quote the token. */
     private static final Map<Integer, String> SENTENCES = Map.of(
             ErrorCodes.EXPIRED, "the token has expired",
             ErrorCodes.EXPIRATION_MISSING, "the token does not say when it expires",
@@ -60,8 +63,8 @@ public final class BearerTokens {
     private record Confirmed(Identity identity, long untilMillis) {}
 
     /**
-     * @param authorities of which one has signed the certificate of the server that has the keys
-     * @throws IllegalArgumentException the settings do not say where the keys are
+     * @param authorities the certificate authorities that are trusted for the key set's server
+     * @throws IllegalArgumentException the settings have no usable address of the key set
      */
     public BearerTokens(
             ListenerConfig settings, AuthenticationBounds bounds, Supplier<List<X509Certificate>> authorities) {
@@ -123,7 +126,7 @@ public final class BearerTokens {
         } catch (MalformedClaimException malformed) {
             throw new AuthenticationException("the token is ill-formed");
         } catch (InvalidJwtException invalid) {
-            // clients give up for good when they are told that their token is wrong
+            // Report this as retriable: clients give up for good on an authentication error.
             if (invalid.getCause() instanceof UnresolvableKeyException noKey
                     && noKey.getCause() instanceof IOException away)
                 throw new RejectedExecutionException("this node cannot get the keys for tokens: try again", away);

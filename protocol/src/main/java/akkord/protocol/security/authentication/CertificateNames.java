@@ -7,7 +7,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
-/** Users by the subjects of their certificates. */
+/** Maps the subjects of certificates to user names. */
 public final class CertificateNames {
 
     private final SslPrincipalMapper rules;
@@ -28,7 +28,7 @@ public final class CertificateNames {
         } catch (SSLPeerUnverifiedException hasShownNone) {
             return Identity.ANONYMOUS;
         }
-        // A session that is resumed has had no handshake that would have looked.
+        // A resumed session skips the handshake's check of the expiry.
         if (certificate.getNotAfter().toInstant().isBefore(Instant.now()))
             throw new AuthenticationException("the certificate has expired");
         String subject = certificate.getSubjectX500Principal().getName();

@@ -25,13 +25,13 @@ public final class CheckingThread implements Executor {
                 });
     }
 
-    /** @throws RejectedExecutionException too many wait */
+    /** @throws RejectedExecutionException the queue is full */
     @Override
     public void execute(Runnable task) {
         thread.execute(task);
     }
 
-    /** Fails with {@link RejectedExecutionException} when too many wait, which says nothing about the credentials. */
+    /** Fails with {@link RejectedExecutionException} if the queue is full, which says nothing about the credentials. */
     CompletionStage<Identity> check(Supplier<Identity> check) {
         try {
             return CompletableFuture.supplyAsync(check, thread);

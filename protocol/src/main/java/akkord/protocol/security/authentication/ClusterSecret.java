@@ -11,13 +11,16 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What all nodes of a cluster know and nobody else. It is never sent; each use derives something of its own from it, by HMAC-SHA-256. */
+/**
+ * The secret that all nodes of a cluster share. It is never sent; each use derives its own value from it by
+ * HMAC-SHA-256.
+ */
 public final class ClusterSecret {
 
-    /** Whoever can reach the cluster port can try guesses at home. */
+    /** Anyone who can reach the cluster port can test guesses offline. */
     public static final int CHARS_MIN = 32;
 
-    /** Twice what the clocks of nodes may differ by default. */
+    /** Twice the default limit on the clock skew between nodes. */
     private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);
 
     private static final Pattern TOKEN = Pattern.compile("(\\d{1,15})\\.(\\p{XDigit}+)");
@@ -50,7 +53,7 @@ public final class ClusterSecret {
                 .toList();
     }
 
-    /** That a node has said {@code statement}. */
+    /** Signs {@code statement} with the secret, which proves that it comes from a node. */
     public String proof(String statement) {
         return proof(secrets.get(0), statement);
     }
@@ -61,7 +64,7 @@ public final class ClusterSecret {
                         MessageDigest.isEqual(proof(secret, statement).getBytes(UTF_8), proof.getBytes(UTF_8)));
     }
 
-    /** For the header of one call. Whoever reads it on its way can use it for some minutes, for that method. */
+    /** A token for the header of one call. An eavesdropper could replay it for some minutes, for that method. */
     public String token(String method) {
         long now = clock.millis();
         return now + "." + proof("token " + now + " " + method);

@@ -4,10 +4,10 @@ import akkord.protocol.security.Caller;
 import java.net.InetAddress;
 
 /**
- * Who somebody has shown to be.
+ * An authenticated identity.
  *
- * @param expiresAtMillis since the epoch, when what was shown ends; or {@link #NEVER}
- * @param node of this cluster
+ * @param expiresAtMillis when the credential expires, since the epoch; or {@link #NEVER}
+ * @param node whether it is a node of this cluster
  */
 public record Identity(String user, long expiresAtMillis, boolean node) {
 

@@ -11,7 +11,7 @@ import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.JaasContext;
 import org.jspecify.annotations.Nullable;
 
-/** The users of PLAIN as a Kafka broker is told them: options {@code user_NAME="password"} of a JAAS entry. */
+/** The PLAIN users as a Kafka broker configures them: the options {@code user_NAME="password"} of a JAAS entry. */
 public final class JaasUsers {
 
     private static final String OPTION = "user_";

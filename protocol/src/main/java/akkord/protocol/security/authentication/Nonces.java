@@ -3,7 +3,7 @@ package akkord.protocol.security.authentication;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** Texts that nobody can guess. */
+/** Generates unguessable random strings. */
 public final class Nonces {
 
     private static final int BYTES = 32;

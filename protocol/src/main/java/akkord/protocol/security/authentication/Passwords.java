@@ -23,14 +23,17 @@ public final class Passwords {
 
     private static final int SALT_BYTES = 24;
 
-    /** Of this process: what is remembered of passwords is of no use elsewhere. */
+    /** A random key per process, so that the cached digests are useless elsewhere. */
     private final byte[] key = Nonces.next().getBytes(UTF_8);
 
     private final Supplier<SecurityImage> users;
     private final Map<String, String> configured = new HashMap<>();
     private final CheckingThread thread;
 
-    /** The digest of the password that was right for a credential: who comes again does not wait behind those who guess. */
+    /**
+     * The digest of the verified password for each credential, so that a returning client does not queue behind
+     * password guesses.
+     */
     private final Map<ScramCredential, String> confirmed = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** @param configured passwords by user */
@@ -49,7 +52,8 @@ public final class Passwords {
         if (digest.equals(configured.get(user)) || isConfirmed(kept, digest))
             return CompletableFuture.completedFuture(Identity.of(user));
         return thread.check(() -> {
-            // After a restart all clients of one user come at once: the first has done the work for those behind it.
+            // After a restart all clients of a user log in at once, and the first check serves those queued behind
+            // it.
             if (isConfirmed(credentials(user), digest)) return Identity.of(user);
             for (ScramMechanism mechanism : ScramMechanism.values()) {
                 ScramCredential credential = credential(user, mechanism).orElseGet(() -> decoy(user, mechanism));
@@ -75,7 +79,7 @@ public final class Passwords {
         return users.get().credential(user, mechanism);
     }
 
-    /** For a user who has none: no password fits it, and finding that out takes the same steps. */
+    /** A fake credential for a user who has none. No password matches it, and checking it takes the same steps. */
     public ScramCredential decoy(String user, ScramMechanism mechanism) {
         byte[] salt = Arrays.copyOf(mechanism.hmac(key, "salt of " + user), SALT_BYTES);
         return ScramCredential.ofSaltedPassword(mechanism, ScramMechanism.ITERATIONS_MIN, salt, key);

@@ -17,7 +17,7 @@ import org.jose4j.http.SimpleResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches the key set (RFC 7517) of a tokens' issuer, from a file or a server; after a failure it leaves that alone for a while. */
+/** Fetches a token issuer's key set (RFC 7517) from a file or a server, with a backoff after a failure. */
 final class SigningKeys implements SimpleGet {
 
     private static final Logger LOG = LoggerFactory.getLogger(SigningKeys.class);

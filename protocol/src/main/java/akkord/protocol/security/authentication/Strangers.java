@@ -9,15 +9,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The connections of a door that have not shown who they are. When there is one too many, the addresses that have most give way, so
- * that they keep no others out. Of their connections the one of middle age goes. Were it the oldest, none of a crowd that comes at once
- * would stay long enough to log in; were it the newest, silent ones would shut out whoever shares their address. Any thread.
+ * Limits a door's unauthenticated connections. Above the limit, a connection from the addresses that have the most is
+ * evicted, so that these cannot lock out others. The one of median age is chosen. Evicting the oldest would let no
+ * client of a burst stay long enough to log in; evicting the newest would let idle connections lock out other clients
+ * at the same address. Thread-safe.
  */
 public final class Strangers<C> {
     private final Map<C, InetAddress> oldestFirst = new LinkedHashMap<>();
     private final Map<InetAddress, Integer> counts = new HashMap<>();
 
-    /** The one that has lost its place and is to be closed; it may be the new one. */
+    /** Adds a connection. Returns the evicted one, which the caller must close; it may be the new one. */
     public synchronized Optional<C> add(C connection, InetAddress address, int countMax) {
         oldestFirst.put(connection, address);
         counts.merge(address, 1, Integer::sum);

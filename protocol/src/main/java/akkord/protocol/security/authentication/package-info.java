@@ -1,6 +1,6 @@
 /**
- * Who somebody is: by password, bearer token, certificate or the cluster's secret. The same checks serve every door, and know none.
- * Kafka's classes read two of Kafka's settings here: JAAS entries and the rules for certificates' names.
+ * Authentication by password, bearer token, certificate or the cluster's secret. The same checks serve every door, and
+ * know none. Kafka's classes parse two of Kafka's settings here: JAAS entries and the principal mapping rules.
  */
 @NullMarked
 package akkord.protocol.security.authentication;

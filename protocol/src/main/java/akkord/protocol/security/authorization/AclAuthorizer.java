@@ -41,7 +41,7 @@ public final class AclAuthorizer implements Authorizer {
         return !text(settings, "authorizer.class.name").isBlank();
     }
 
-    /** A sentence for a node that lets everybody do everything in a cluster that is meant not to. */
+    /** A warning if the cluster has ACLs and this node does not enforce them. */
     public static Optional<String> warning(BrokerSettings settings, MetadataImage image) {
         if (isEnabledBy(settings) || image.security().acls().patterns().isEmpty()) return Optional.empty();
         return Optional.of(

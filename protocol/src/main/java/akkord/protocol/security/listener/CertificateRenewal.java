@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Each run has all listeners read their stores again. It tells of each change, and of each trouble once. */
+/** Each run reloads the key and trust stores of all listeners. Logs each change, and each distinct error once. */
 public final class CertificateRenewal implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewal.class);

@@ -12,11 +12,11 @@ import akkord.protocol.security.tls.TlsSettings;
 import java.util.Optional;
 
 /**
- * What one listener asks of connections.
+ * The security settings of one listener.
  *
  * @param name in capitals
- * @param tls present where the protocol is encrypted
- * @param secret present where nodes have to show that they are nodes
+ * @param tls present if the protocol is encrypted
+ * @param secret present if nodes must authenticate as nodes
  */
 public record ListenerSecurity(
         String name,
@@ -28,7 +28,7 @@ public record ListenerSecurity(
         ListenerConfig settings,
         AuthenticationBounds bounds) {
 
-    /** Everybody may come in, as nobody in particular. */
+    /** A listener without encryption or authentication. */
     public static final ListenerSecurity OPEN = new ListenerSecurity(
             "PLAINTEXT",
             SecurityProtocol.PLAINTEXT,
@@ -39,7 +39,7 @@ public record ListenerSecurity(
             ListenerConfig.of(BrokerSettings.DEFAULTS),
             AuthenticationBounds.UNUSED);
 
-    /** Whether nobody comes in without a login or a certificate. */
+    /** Whether every client must log in or present a certificate. */
     public boolean authenticates() {
         return protocol.hasSasl()
                 || tls.filter(keys -> keys.settings().clientCertificate() == TlsSettings.ClientCertificate.REQUIRED)

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What the ports of a node ask of connections.
+ * The security settings of a node's ports.
  *
  * @param kafka the listeners of Kafka's protocol, the inter-broker listener first
  */
@@ -26,8 +26,8 @@ public record NodeSecurity(List<ListenerSecurity> kafka, ListenerSecurity grpc) 
      * Reads every key store.
      *
      * @param config the whole configuration of the node
-     * @param users as they are at the moment
-     * @throws IllegalArgumentException with a sentence: the settings cannot be used
+     * @param users supplies the current users
+     * @throws IllegalArgumentException the settings cannot be used
      */
     public static NodeSecurity of(
             BrokerSettings broker, Config config, Optional<ClusterSecret> secret, Supplier<SecurityImage> users) {
@@ -46,7 +46,7 @@ public record NodeSecurity(List<ListenerSecurity> kafka, ListenerSecurity grpc) 
         return kafka.get(0);
     }
 
-    /** Present where nodes have to show that they are nodes. */
+    /** Present if nodes must authenticate as nodes. */
     public Optional<ClusterSecret> secret() {
         return grpc.secret();
     }

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns the settings of a listener into its keys and checks. Of what a listener does not use, nothing is loaded. */
+/** Builds a listener's keys and checks from its settings. Loads nothing that the listener does not use. */
 record SecurityReader(
         AuthenticationBounds bounds, TlsEngine engine, Optional<ClusterSecret> secret, Supplier<SecurityImage> users) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SecurityReader.class);
 
-    /** @throws IllegalArgumentException with a sentence that names the listener */
+    /** @throws IllegalArgumentException the settings cannot be used; the message names the listener */
     ListenerSecurity read(String name, SecurityProtocol protocol, ListenerConfig settings) {
         try {
             Optional<TlsContexts> tls =

@@ -1,4 +1,4 @@
-/** What each listener of a node asks of connections, made from the settings before any port is open. The doors apply it. */
+/** The security of each listener of a node, built from the settings before any port is opened. The doors apply it. */
 @NullMarked
 package akkord.protocol.security.listener;
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeExchange implements SaslExchange {
 
-    /** Every listener takes it, and none offers it. */
+    /** Every listener accepts this mechanism, but none advertises it. */
     public static final String MECHANISM = "AKKORD-NODE";
 
     private final ClusterSecret secret;

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 public interface SaslExchange {
 
     /**
-     * What the client is answered.
+     * The response to the client.
      *
-     * @param identity null while more is to come
+     * @param identity null until the login is complete
      */
     record Reply(String text, @Nullable Identity identity) {}
 

@@ -13,7 +13,7 @@ final class SaslNames {
         return name == null ? "" : name.replace("=2C", ",").replace("=3D", "=");
     }
 
-    /** Nobody acts for somebody else. */
+    /** Rejects an attempt to act as another user. */
     static void checkSame(String authorizationId, String user) {
         if (!authorizationId.isEmpty() && !authorizationId.equals(user))
             throw new AuthenticationException("the authorization id must be empty or the user's own name");

@@ -1,4 +1,7 @@
-/** The server's side of each SASL mechanism: a text comes, a text goes back, in the end somebody is known. Knows no door and no socket. */
+/**
+ * The server's side of each SASL mechanism: an exchange of text messages that ends with an identity. Knows no door and
+ * no socket.
+ */
 @NullMarked
 package akkord.protocol.security.sasl;
 

@@ -30,8 +30,8 @@ import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Mutual TLS 1.3 among those who have the same seed. The seed is an Ed25519 private key (RFC 8032), and each side takes only that key's
- * public half from the other: no authority, no names, nothing that expires.
+ * Mutual TLS 1.3 between peers that have the same seed. The seed is an Ed25519 private key (RFC 8032), and each side
+ * accepts only its public key from the other: no certificate authority, no names, no expiry.
  */
 public final class ClusterTls {
 
@@ -41,8 +41,8 @@ public final class ClusterTls {
     private final SSLContext context;
 
     /**
-     * @param seeds 32 bytes each; the first is shown, all are accepted
-     * @param onStranger runs when somebody has shown another key
+     * @param seeds 32 bytes each; the first is presented, all are accepted
+     * @param onStranger runs when a peer presents another key
      */
     public ClusterTls(List<byte[]> seeds, Runnable onStranger) {
         try {
@@ -79,7 +79,9 @@ public final class ClusterTls {
         return engine;
     }
 
-    /** The JDK works out a public key only while it generates a pair; so the generator is handed the seed as its chance. */
+    /**
+     * The JDK derives a public key only while generating a pair, so the seed is passed as the generator's randomness.
+     */
     private static KeyPair keyPair(byte[] seed) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
         generator.initialize(NamedParameterSpec.ED25519, new SecureRandom() {

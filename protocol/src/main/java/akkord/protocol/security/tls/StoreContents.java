@@ -17,8 +17,8 @@ import java.security.cert.CertificateException;
 import java.util.Objects;
 
 /**
- * What the key store and the trust store held at one moment, as PEM or with a character for each byte; empty where there is none. Their format is told
- * by the contents.
+ * The contents of the key store and the trust store, as PEM text or with one character per byte; empty for a store that
+ * is not set. The format is detected from the contents.
  */
 record StoreContents(String keys, String trust) {
 

@@ -18,7 +18,7 @@ public final class TlsContexts {
         this.current = contents.open(settings);
     }
 
-    /** @throws IllegalArgumentException with a sentence: a store or a setting cannot be used */
+    /** @throws IllegalArgumentException a store or a setting cannot be used */
     public static TlsContexts of(TlsSettings settings) {
         if (settings.protocols().isEmpty())
             throw new IllegalArgumentException("ssl.enabled.protocols must name TLSv1.2 or TLSv1.3");
@@ -38,9 +38,9 @@ public final class TlsContexts {
     }
 
     /**
-     * Reads the stores again; whether they had changed.
+     * Reads the stores again, and returns whether they have changed.
      *
-     * @throws IllegalArgumentException what they hold now cannot be used; the former keys stay
+     * @throws IllegalArgumentException the new contents cannot be used; the previous keys stay
      */
     public synchronized boolean reload(Instant now) {
         StoreContents found = StoreContents.read(settings);
@@ -61,7 +61,7 @@ public final class TlsContexts {
                 && !now.isAfter(certificate.getNotAfter().toInstant());
     }
 
-    /** Its name and its time, for sentences. */
+    /** The certificate's subject and validity period, for messages. */
     public static String describe(X509Certificate certificate) {
         return "the certificate " + certificate.getSubjectX500Principal().getName() + " ("
                 + certificate.getNotBefore().toInstant() + " to "

@@ -38,7 +38,7 @@ public record TlsMaterial(
         return new TlsMaterial(keys, trust, context, List.copyOf(certificates));
     }
 
-    /** Those that the trust store names. */
+    /** The certificate authorities in the trust store. */
     public List<X509Certificate> authorities() {
         return List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers());
     }

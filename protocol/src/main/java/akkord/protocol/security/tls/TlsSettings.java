@@ -6,7 +6,9 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's settings {@code ssl.*} of one listener or client. No record: nothing prints its passwords. */
+/**
+ * Kafka's {@code ssl.*} settings of one listener or client. Not a record, so that {@code toString} shows no password.
+ */
 public final class TlsSettings {
 
     private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
