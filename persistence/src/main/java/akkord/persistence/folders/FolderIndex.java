@@ -48,7 +48,7 @@ final class FolderIndex {
     List<LogEnvironment> usable() {
         return folders.stream()
                 .filter(folder -> folder.failure() == null)
-                .flatMap(folder -> Stream.ofNullable(folder.logsLeft()))
+                .flatMap(folder -> Stream.ofNullable(folder.logsIfOpened()))
                 .toList();
     }
 
@@ -78,7 +78,7 @@ final class FolderIndex {
         String noted = places.of(partition, topicId);
         if (noted != null) return noted(noted, partition, topicId);
         if (folders.size() == 1 || own.logs().holds(partition, topicId)) return own;
-        Volume found = amongFurther(partition, topicId);
+        Volume found = findInOtherFolders(partition, topicId);
         return found != null ? found : choose(partition, topicId, bytes);
     }
 
@@ -101,7 +101,7 @@ final class FolderIndex {
     }
 
     /** Searches the other folders for a log that has no note, as after the node's own folder was replaced. */
-    private @Nullable Volume amongFurther(TopicPartition partition, TopicId topicId) throws IOException {
+    private @Nullable Volume findInOtherFolders(TopicPartition partition, TopicId topicId) throws IOException {
         for (Volume folder : folders) {
             if (folder == own || folder.failure() != null || !folder.logs().holds(partition, topicId)) continue;
             places.put(partition, topicId, folder.id);
@@ -167,7 +167,7 @@ final class FolderIndex {
         asked.remove(partition, topicId);
         for (Volume folder : folders) {
             folder.forget(partition);
-            LogEnvironment logs = folder.logsLeft();
+            LogEnvironment logs = folder.logsIfOpened();
             if (logs != null && folder.failure() == null) logs.damagedLogs().drop(partition, topicId);
         }
         places.remove(partition, topicId);

@@ -25,7 +25,7 @@ final class FolderWatch implements AutoCloseable {
     }
 
     /** Schedules a check; concurrent requests share one. Thread-safe. */
-    void lookSoon() {
+    void checkSoon() {
         if (!asked.compareAndSet(false, true)) return;
         try {
             thread.execute(() -> {

@@ -46,7 +46,7 @@ final class LogMove {
     }
 
     /** Called by the owner when there is more to copy. */
-    void goesOn() {
+    void resume() {
         awaitsOwner = false;
     }
 

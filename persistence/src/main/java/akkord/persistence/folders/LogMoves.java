@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the moves of logs between a node's folders share: one copying thread and its rate. {@link PlacedLog} runs each move. */
+/** The copying thread and the rate limit that all log moves of a node share. {@link PlacedLog} runs each move. */
 final class LogMoves implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLogs.class);

@@ -71,7 +71,7 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
         @Override
         public void writeFailed() {
             FolderWatch running = watch;
-            if (running != null) running.lookSoon();
+            if (running != null) running.checkSoon();
         }
     };
 
@@ -150,7 +150,7 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
 
     private @Nullable LogEnvironment environmentOf(TopicPartition partition) {
         Volume folder = index.lastOpenedIn(partition);
-        return folder == null ? null : folder.logsLeft();
+        return folder == null ? null : folder.logsIfOpened();
     }
 
     // Damaged logs
@@ -177,7 +177,7 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
     /** See {@link LogEnvironment#scrub}. Each folder is read at the full configured rate. */
     public void scrub(ScrubSettings settings, DamageListener findings) {
         for (Volume folder : index.all()) {
-            LogEnvironment logs = folder.logsLeft();
+            LogEnvironment logs = folder.logsIfOpened();
             if (logs != null) logs.scrub(settings, findings);
         }
     }
@@ -323,11 +323,11 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
         moves.close();
         IOException failure = null;
         for (Volume folder : index.all()) {
-            LogEnvironment logs = folder.logsLeft();
+            LogEnvironment logs = folder.logsIfOpened();
             try {
                 if (logs != null) logs.close();
             } catch (IOException failed) {
-                if (folder.failure() != null) LOG.info("{} could not be closed well, as it has failed", folder.path);
+                if (folder.failure() != null) LOG.info("the failed folder {} could not be closed cleanly", folder.path);
                 else if (failure == null) failure = failed;
                 else failure.addSuppressed(failed);
             }

@@ -133,7 +133,7 @@ public final class PlacedLog {
         IOException trouble = now.trouble();
         if (trouble != null) return failed(now, trouble);
         if (now.copy().missingBytes() > LAST_BYTES_MAX) {
-            now.goesOn();
+            now.resume();
             moves.catchUp(now);
             return Outcome.Pending.PENDING;
         }
@@ -141,7 +141,7 @@ public final class PlacedLog {
         try {
             now.copy().complete();
         } catch (IOException why) {
-            now.copy().takeBack();
+            now.copy().rollBack();
             open(folder);
             return failed(now, why);
         }

@@ -59,8 +59,8 @@ final class Places {
     String of(TopicPartition partition, TopicId topicId) throws IOException {
         String key = key(partition, topicId);
         if (unsure.contains(key))
-            throw new IOException("in which folder its log is could not be written down in " + notes
-                    + ": restart the node when that disk is well");
+            throw new IOException("the folder of this log could not be recorded in " + notes
+                    + ": restart the node when that disk works again");
         return folders.get(key);
     }
 

@@ -48,7 +48,7 @@ final class SetAsideLogs {
 
     private @Nullable DamagedLogs find(TopicPartition partition, TopicId topicId) {
         for (Volume folder : index.all()) {
-            LogEnvironment logs = folder.logsLeft();
+            LogEnvironment logs = folder.logsIfOpened();
             if (logs != null && logs.damagedLogs().isSetAside(partition, topicId)) return logs.damagedLogs();
         }
         return null;

@@ -43,7 +43,7 @@ final class Volume {
 
     /** The folder's logs, even if it has failed; null if it was never opened. */
     @Nullable
-    LogEnvironment logsLeft() {
+    LogEnvironment logsIfOpened() {
         return logs;
     }
 

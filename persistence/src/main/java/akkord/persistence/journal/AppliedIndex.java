@@ -44,13 +44,13 @@ final class AppliedIndex {
 
     /** Fails all current and future waits for an index that has not been reached. */
     void close(String why) {
-        List<CompletableFuture<Void>> inVain = new ArrayList<>();
+        List<CompletableFuture<Void>> abandoned = new ArrayList<>();
         synchronized (this) {
             closed = why;
-            waiting.values().forEach(inVain::addAll);
+            waiting.values().forEach(abandoned::addAll);
             waiting.clear();
         }
-        inVain.forEach(one -> one.completeExceptionally(new JournalUnavailableException(why, null)));
+        abandoned.forEach(one -> one.completeExceptionally(new JournalUnavailableException(why, null)));
     }
 
     void advanced(long to) {

@@ -30,7 +30,7 @@ final class EmptyIdSweep {
     private Map<String, Long> before = Map.of();
 
     /** @param leading returns null while another node leads or ids may not be removed yet */
-    void lookEvery(
+    void sweepEvery(
             Duration interval,
             Supplier<@Nullable OpenJournal> leading,
             Scheduler scheduler,
@@ -62,8 +62,12 @@ final class EmptyIdSweep {
         CompletableFuture<?>[] all =
                 due.stream().map(one -> journal.queue().submit(one)).toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(all).whenComplete((nothing, failure) -> {
-            if (failure == null) LOG.info("{} ids are forgotten, of which everything was deleted", due.size());
-            else LOG.info("not all of {} ids are forgotten yet: {}", due.size(), Failures.sentence(failure));
+            if (failure == null) LOG.info("the journal has removed {} empty persistence ids", due.size());
+            else
+                LOG.info(
+                        "the journal could not remove all of {} empty persistence ids yet: {}",
+                        due.size(),
+                        Failures.sentence(failure));
         });
     }
 }

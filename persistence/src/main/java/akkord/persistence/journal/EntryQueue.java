@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntryQueue<T extends EntryQueue.Part, A> {
 
-    private final Journey<T, A> journey;
+    private final Sender<T, A> sender;
     private final JournalSettings.Tuning tuning;
     private final Executor gathered;
     private final ArrayDeque<T> waiting = new ArrayDeque<>();
@@ -33,7 +33,7 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
     private enum State {
         IDLE,
         GATHERING,
-        ON_ITS_WAY
+        IN_FLIGHT
     }
 
     /** A write that can share an entry with others. */
@@ -42,16 +42,16 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
     }
 
     /** Sends entries and handles their responses. */
-    interface Journey<T, A> {
+    interface Sender<T, A> {
         CompletableFuture<A> send(List<T> parts, int sizeBytes);
 
         /** Called after the next entry has been started. One of {@code answer} and {@code failure} is null. */
-        void arrived(List<T> parts, @Nullable A answer, @Nullable Throwable failure);
+        void completed(List<T> parts, @Nullable A answer, @Nullable Throwable failure);
     }
 
     /** @param gathered runs a task after the delay {@code gather-max} */
-    EntryQueue(Journey<T, A> journey, JournalSettings.Tuning tuning, Executor gathered) {
-        this.journey = journey;
+    EntryQueue(Sender<T, A> sender, JournalSettings.Tuning tuning, Executor gathered) {
+        this.sender = sender;
         this.tuning = tuning;
         this.gathered = gathered;
     }
@@ -61,8 +61,8 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
         synchronized (this) {
             if (closed || waiting.size() >= tuning.queueOperationsMax()) return false;
             waiting.add(part);
-            if (state == State.ON_ITS_WAY || (state == State.GATHERING && waiting.size() < wanted)) return true;
-            state = State.ON_ITS_WAY;
+            if (state == State.IN_FLIGHT || (state == State.GATHERING && waiting.size() < wanted)) return true;
+            state = State.IN_FLIGHT;
         }
         sendNext();
         return true;
@@ -74,14 +74,14 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
         if (parts.isEmpty()) return;
         start(parts, size).whenComplete((answer, failure) -> {
             if (!gatherMore(parts.size())) sendNext();
-            journey.arrived(parts, answer, failure);
+            sender.completed(parts, answer, failure);
         });
     }
 
     /** Turns an exception into a failed future, so that one entry cannot stall the queue. */
     private CompletableFuture<A> start(List<T> parts, int size) {
         try {
-            return journey.send(parts, size);
+            return sender.send(parts, size);
         } catch (RuntimeException unexpected) {
             return CompletableFuture.failedFuture(unexpected);
         }
@@ -101,7 +101,7 @@ final class EntryQueue<T extends EntryQueue.Part, A> {
 
     private synchronized boolean isStillGathering(long gathering) {
         if (state != State.GATHERING || round != gathering) return false;
-        state = State.ON_ITS_WAY;
+        state = State.IN_FLIGHT;
         return true;
     }
 

@@ -29,7 +29,7 @@ final class LeaderQueue {
         CompletableFuture<RaftNode.Applied> append(byte[] entry);
     }
 
-    private record ToLog(Log log) implements EntryQueue.Journey<Waiting, RaftNode.Applied> {
+    private record ToLog(Log log) implements EntryQueue.Sender<Waiting, RaftNode.Applied> {
         @Override
         public CompletableFuture<RaftNode.Applied> send(List<Waiting> parts, int sizeBytes) {
             if (parts.size() == 1) return log.append(parts.get(0).entry());
@@ -41,7 +41,7 @@ final class LeaderQueue {
         }
 
         @Override
-        public void arrived(List<Waiting> parts, RaftNode.@Nullable Applied applied, @Nullable Throwable failure) {
+        public void completed(List<Waiting> parts, RaftNode.@Nullable Applied applied, @Nullable Throwable failure) {
             if (applied == null) {
                 parts.forEach(waiting -> waiting.done().completeExceptionally(failure));
                 return;

@@ -162,7 +162,7 @@ final class RaftNode implements AutoCloseable {
     }
 
     /** Whether this node has the lowest id among the voters other than {@code gone}. */
-    boolean isFirstBut(int gone) {
+    boolean isLowestVoterExcept(int gone) {
         return voters().stream()
                 .mapToInt(Integer::intValue)
                 .filter(voter -> voter != gone)

@@ -168,7 +168,7 @@ public final class ReplicatedJournal implements Extension {
      */
     public void nodeIsGone(int nodeId) {
         OpenJournal now = serving();
-        if (now == null || !now.raft().isFirstBut(nodeId)) return;
+        if (now == null || !now.raft().isLowestVoterExcept(nodeId)) return;
         begin(() -> now.raft().succeed(nodeId));
     }
 
@@ -206,7 +206,7 @@ public final class ReplicatedJournal implements Extension {
             }
             if (!open(settings, calls)) return;
             new EmptyIdSweep()
-                    .lookEvery(
+                    .sweepEvery(
                             settings.tuning().forgetInterval(),
                             () -> isLeader() && usesNewerForms() ? serving() : null,
                             system.scheduler(),
@@ -234,7 +234,7 @@ public final class ReplicatedJournal implements Extension {
         Consumer<Throwable> logFailed = cause -> {
             // Reopen on a new thread: closing waits for the thread that reports the failure.
             if (failed.compareAndSet(false, true))
-                kept.thenAccept(broken -> begin(() -> openAgain(settings, calls, broken, cause)));
+                kept.thenAccept(broken -> begin(() -> reopen(settings, calls, broken, cause)));
         };
         OpenJournal opened = OpenJournal.open(
                 settings,
@@ -267,12 +267,12 @@ public final class ReplicatedJournal implements Extension {
      * that log again. Waits for free space and opens the files as a restart would. Meanwhile this node neither leads
      * nor votes, and its actors read and write through the other voters.
      */
-    private void openAgain(JournalSettings settings, PeerCalls calls, OpenJournal broken, Throwable cause) {
+    private void reopen(JournalSettings settings, PeerCalls calls, OpenJournal broken, Throwable cause) {
         LOG.error(
                 "the journal in {} cannot be written ({}): this node does not vote until it can be",
                 settings.folder(),
                 Failures.reason(cause));
-        if (!takeAway(broken, settings, calls)) return;
+        if (!switchToRemote(broken, settings, calls)) return;
         leadership.lost();
         broken.close("The journal could not be written and is opened again.");
         while (!isStopped()) {
@@ -290,7 +290,7 @@ public final class ReplicatedJournal implements Extension {
         }
     }
 
-    private boolean takeAway(OpenJournal broken, JournalSettings settings, PeerCalls calls) {
+    private boolean switchToRemote(OpenJournal broken, JournalSettings settings, PeerCalls calls) {
         List<Integer> others = broken.raft().otherVoters();
         synchronized (this) {
             if (serving != broken) return false;
@@ -344,18 +344,18 @@ public final class ReplicatedJournal implements Extension {
 
     CompletableFuture<Outcome> submit(Operation operation) {
         // Event writes are safe to retry: a writer has one in flight at a time, and duplicates are detected.
-        if (operation instanceof Operation.Write) return whicheverServes(access -> access.submit(operation));
+        if (operation instanceof Operation.Write) return withFailover(access -> access.submit(operation));
         JournalAccess now = access();
         return now == null ? notRunning() : now.submit(operation);
     }
 
     /** Retries a failed request if the access changed meanwhile, from the local files to the other voters or back. */
-    private <T> CompletableFuture<T> whicheverServes(Function<JournalAccess, CompletableFuture<T>> asked) {
+    private <T> CompletableFuture<T> withFailover(Function<JournalAccess, CompletableFuture<T>> asked) {
         JournalAccess now = access();
         if (now == null) return notRunning();
         return asked.apply(now).exceptionallyCompose(failure -> {
             JournalAccess next = access();
-            return next == null || next == now ? CompletableFuture.failedFuture(failure) : whicheverServes(asked);
+            return next == null || next == now ? CompletableFuture.failedFuture(failure) : withFailover(asked);
         });
     }
 
@@ -373,7 +373,7 @@ public final class ReplicatedJournal implements Extension {
 
     /** See {@link JournalAccess#read}. */
     CompletableFuture<JournalState> upToDate(String persistenceId) {
-        return whicheverServes(access -> access.read(persistenceId));
+        return withFailover(access -> access.read(persistenceId));
     }
 
     /**

@@ -24,7 +24,7 @@ final class WriteQueue {
         CompletableFuture<AppendedEntry> append(byte[] entry, long deadlineNanos);
     }
 
-    private record ToLeader(Leader leader) implements EntryQueue.Journey<Waiting, AppendedEntry> {
+    private record ToLeader(Leader leader) implements EntryQueue.Sender<Waiting, AppendedEntry> {
         @Override
         public CompletableFuture<AppendedEntry> send(List<Waiting> parts, int sizeBytes) {
             List<Operation> operations = parts.stream().map(Waiting::operation).toList();
@@ -34,7 +34,7 @@ final class WriteQueue {
         }
 
         @Override
-        public void arrived(List<Waiting> parts, @Nullable AppendedEntry appended, @Nullable Throwable failure) {
+        public void completed(List<Waiting> parts, @Nullable AppendedEntry appended, @Nullable Throwable failure) {
             for (int i = 0; i < parts.size(); i++) {
                 CompletableFuture<Outcome> done = parts.get(i).done();
                 if (appended != null) done.complete(appended.outcomes().get(i));

@@ -91,12 +91,12 @@ final class AbortedIndex {
      * later segments may hold more.
      */
     boolean find(long from, long below, List<AbortedTransaction> found) throws IOException {
-        boolean isAnew = false;
+        boolean isRebuilt = false;
         while (hasFile()) {
             if (incomplete) {
-                if (isAnew) throw new DamagedIndexException(path());
-                makeAnew();
-                isAnew = true;
+                if (isRebuilt) throw new DamagedIndexException(path());
+                rebuild();
+                isRebuilt = true;
             }
             int count = entries;
             List<AbortedTransaction> here = new ArrayList<>();
@@ -156,7 +156,7 @@ final class AbortedIndex {
     }
 
     /** Rebuilds the index from the segment. Blocks the log's owner meanwhile. */
-    private void makeAnew() throws IOException {
+    private void rebuild() throws IOException {
         synchronized (segment) {
             if (!incomplete) return;
             Path path = path();
@@ -250,7 +250,7 @@ final class AbortedIndex {
     }
 
     private boolean force() throws IOException {
-        if (incomplete) makeAnew();
+        if (incomplete) rebuild();
         if (forced) return false;
         // Set before forcing, so that an entry added meanwhile is forced next time.
         forced = true;

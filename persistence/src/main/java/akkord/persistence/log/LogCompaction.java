@@ -90,7 +90,7 @@ public final class LogCompaction {
         return Cleanable.of(ClosedSegment.upTo(state, state.logEndOffset()), from, limit, log.nowMillis(), settings());
     }
 
-    /** What this replica reports to the others; nothing before the first {@link #look}. Reads no file. */
+    /** The progress that this replica reports to the others; none before the first {@link #look}. Reads no file. */
     public CompactionProgress progress() {
         CompactionState known = compacted.stateIfLoaded();
         return known == null

@@ -230,12 +230,12 @@ public final class LogCopy {
 
     /**
      * Copies the rest of the closed log and renames the copy to the log's name. The copy and its recovery point are
-     * then durable. After an exception, call {@link #takeBack}.
+     * then durable. After an exception, call {@link #rollBack}.
      */
     public void complete() throws IOException {
         copy(source.state(), null);
         Files.write(source.folder().resolve(MARK), new byte[0]);
-        copyWhatElseIsThere();
+        copyRemainingFiles();
         to.force().folder(folder);
         makeRoom();
         to.resources().deletedLogs().forget(noteName);
@@ -245,17 +245,17 @@ public final class LogCopy {
                 .highWatermarks()
                 .put(noteName, from.resources().highWatermarks().of(noteName));
         RecoveryPoint point = from.resources().recoveryPoints().of(noteName);
-        if (point == null) throw new IOException("nothing is noted of " + source.folder());
+        if (point == null) throw new IOException("there is no recovery point for " + source.folder());
         to.resources().recoveryPoints().put(noteName, point);
         to.resources().recoveryPoints().write();
     }
 
     /** Copies the epochs, producer snapshots, topic id and the other files beside the segments. */
-    private void copyWhatElseIsThere() throws IOException {
+    private void copyRemainingFiles() throws IOException {
         try (Stream<Path> files = Files.list(source.folder())) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 Path copy = folder.resolve(file.getFileName());
-                if (isCopiedOrGoes(file.getFileName().toString())) continue;
+                if (isCopiedOrObsolete(file.getFileName().toString())) continue;
                 Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
                 try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
                     to.force().file(copy, channel);
@@ -268,7 +268,7 @@ public final class LogCopy {
      * Whether to skip a file: it was copied with its segment, or is left over from a deleted, truncated or replaced
      * one.
      */
-    private boolean isCopiedOrGoes(String name) {
+    private boolean isCopiedOrObsolete(String name) {
         if (name.endsWith(LogFiles.LOG_SUFFIX) || name.endsWith(".tmp")) return true;
         if (!OF_A_SEGMENT.matcher(name).matches() || OF_THE_LOG.stream().anyMatch(name::endsWith)) return false;
         Copied segment = copied.get(name.substring(0, name.lastIndexOf('.')) + LogFiles.LOG_SUFFIX);
@@ -306,7 +306,7 @@ public final class LogCopy {
     /**
      * Deletes the copy after {@link #complete} has failed. If that fails too, the next opening of the log deletes it.
      */
-    public void takeBack() {
+    public void rollBack() {
         try {
             to.deleteCopy(partition(), topicId);
             unmark(source.folder());

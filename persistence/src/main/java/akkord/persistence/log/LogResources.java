@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 
 /**
- * What all logs in one folder share: open files, the flusher, and the files with one entry for each log. Any thread.
+ * The resources that all logs in one folder share: open files, the flusher and the checkpoint files. Thread-safe.
  *
  * @param folder has a folder for each log
  */

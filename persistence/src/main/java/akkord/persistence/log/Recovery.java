@@ -316,7 +316,7 @@ final class Recovery {
         Segment segment = segments.get(index);
         long rest = segment.size() - position;
         boolean unfinished = rest < RecordBatch.HEADER_BYTES || isCutShort(search.header(position), rest);
-        if (index == segments.size() - 1 && unfinished && !goesOnToTheEnd(segment, position)) return;
+        if (index == segments.size() - 1 && unfinished && !hasValidBatchesToEnd(segment, position)) return;
         throw new DamagedLogException(
                 segment.path(), (int) position, what + "; no crash has left it so, as the machine ran on");
     }
@@ -331,7 +331,7 @@ final class Recovery {
      */
     private void fault(List<Segment> segments, int index, int position, String what) throws IOException {
         Segment segment = segments.get(index);
-        if (point == null && (index < segments.size() - 1 || goesOn(segment, position)))
+        if (point == null && (index < segments.size() - 1 || hasValidBatchAfter(segment, position)))
             throw new DamagedLogException(
                     segment.path(), position, what + "; the recovery points are lost, so nothing is cut");
         long bytes = segment.size() - position;
@@ -354,14 +354,14 @@ final class Recovery {
     }
 
     /** Whether a valid batch follows the faulty one, which rules out a torn tail. */
-    private boolean goesOn(Segment segment, int position) throws IOException {
+    private boolean hasValidBatchAfter(Segment segment, int position) throws IOException {
         try (FileCache.Handle file = segment.file()) {
             BatchSearch search = new BatchSearch(file.channel(), segment.size());
             return search.next(position, end, segment.baseOffset() + Integer.MAX_VALUE) >= 0;
         }
     }
 
-    private boolean goesOnToTheEnd(Segment segment, long position) throws IOException {
+    private boolean hasValidBatchesToEnd(Segment segment, long position) throws IOException {
         try (FileCache.Handle file = segment.file()) {
             BatchSearch search = new BatchSearch(file.channel(), segment.size());
             long offsetMax = segment.baseOffset() + Integer.MAX_VALUE;

@@ -132,7 +132,7 @@ final class RewrittenSegment {
 
     private void append(ByteBuffer batches, int bytes) throws IOException {
         SegmentReplacement into = replacement;
-        if (into == null) throw new IllegalStateException("nothing was begun");
+        if (into == null) throw new IllegalStateException("the replacement segment was not created");
         if (into.fresh().size() > Integer.MAX_VALUE - bytes)
             throw new IOException(into.fresh().path() + " would be larger than 2 GiB");
         budget.rate().take(bytes);

@@ -97,17 +97,17 @@ final class Scrubber implements AutoCloseable {
             rest(work().settings().delay().toMillis());
             List<String> lines = CheckedText.read(note).lines();
             if (lines != null) pass = ScrubPass.parse(lines);
-            lookAgain();
-            while (!isClosed()) goOn();
+            recheckKnownDamage();
+            while (!isClosed()) continuePass();
         } catch (InterruptedIOException stopped) {
             LogFiles.LOG.debug("the logs are not read any more");
         } catch (IOException | RuntimeException unexpected) {
-            LogFiles.LOG.error("the logs are not looked through for damage until the node starts again", unexpected);
+            LogFiles.LOG.error("the check of the logs for damage has stopped until the node restarts", unexpected);
         }
     }
 
     /** Checks again the segments that were damaged when the node last ran; their logs may have been replaced since. */
-    private void lookAgain() throws IOException {
+    private void recheckKnownDamage() throws IOException {
         NavigableMap<String, PartitionLog> open = byName();
         for (Place place : pass.damaged()) {
             PartitionLog log = open.get(place.log());
@@ -116,7 +116,7 @@ final class Scrubber implements AutoCloseable {
         }
     }
 
-    private void goOn() throws IOException {
+    private void continuePass() throws IOException {
         long intervalMillis = work().settings().interval().toMillis();
         pass = pass.at(clock.millis(), intervalMillis);
         NavigableMap<String, PartitionLog> open = byName();
@@ -170,7 +170,7 @@ final class Scrubber implements AutoCloseable {
         try {
             CheckedText.write(note, pass.lines(), force);
         } catch (IOException fullDisk) {
-            LogFiles.LOG.debug("how far the logs were looked through is not noted", fullDisk);
+            LogFiles.LOG.debug("the progress of the check for damage could not be saved", fullDisk);
         }
     }
 

@@ -126,7 +126,7 @@ final class SegmentFilter {
                 KeyFilterWriter writer = new KeyFilterWriter(file, sectionBytes);
                 int from = takeOver(segment, writer);
                 if (from >= end) return;
-                stamp = tell(writer, segment, from, end, rate, pause);
+                stamp = addToFilter(writer, segment, from, end, rate, pause);
                 writer.end(stamp);
             }
             if (fits(segment, stamp))
@@ -149,13 +149,13 @@ final class SegmentFilter {
     }
 
     /** Adds the batches between two positions to the filter. There must be at least one. */
-    private static SegmentStamp tell(
+    private static SegmentStamp addToFilter(
             KeyFilterWriter writer, Segment segment, int from, int end, DiskRate rate, Pause pause) throws IOException {
         try (SegmentScan scan = new SegmentScan(segment, from, end, READ_BYTES, rate)) {
             int sincePause = 0;
             while (scan.next()) {
                 ByteBuffer batches = scan.batches();
-                tell(writer, batches.duplicate().position(scan.at()).limit(scan.at() + scan.size()));
+                addToFilter(writer, batches.duplicate().position(scan.at()).limit(scan.at() + scan.size()));
                 long endOffset = RecordBatch.lastOffset(batches, scan.at()) + 1;
                 writer.batchEnds(endOffset, scan.size());
                 if (scan.isLast())
@@ -176,7 +176,7 @@ final class SegmentFilter {
     }
 
     /** @param batch has a valid checksum, so an unreadable one was already written that way */
-    private static void tell(KeyFilterWriter writer, ByteBuffer batch) throws IOException {
+    private static void addToFilter(KeyFilterWriter writer, ByteBuffer batch) throws IOException {
         try {
             BatchReader records = new BatchReader(batch, DECOMPRESSED_BYTES_MAX);
             while (records.next()) writer.record(records.key(), records.timestampMillis());

@@ -60,7 +60,7 @@ final class SegmentReader implements LogReader {
 
     @Override
     public LogSlice read(long offset, long below, int maxBytes, boolean atLeastOneBatch) throws IOException {
-        LogSlice slice = looked(state -> read(state, offset, below, maxBytes, atLeastOneBatch));
+        LogSlice slice = withRetries(state -> read(state, offset, below, maxBytes, atLeastOneBatch));
         if (slice.length() > 0) bytesRead.add(slice.length());
         return slice;
     }
@@ -256,18 +256,18 @@ final class SegmentReader implements LogReader {
 
     @Override
     public Optional<TimestampedOffset> firstAtOrAfter(long timestampMillis, long below) throws IOException {
-        return looked(state -> times.firstAtOrAfter(state, timestampMillis, below));
+        return withRetries(state -> times.firstAtOrAfter(state, timestampMillis, below));
     }
 
     @Override
     public Optional<TimestampedOffset> maxTimestamp(long below) throws IOException {
-        return looked(state -> times.latest(state, below));
+        return withRetries(state -> times.latest(state, below));
     }
 
     /** Finds the transactions by their markers, which may be far above {@code below}. */
     @Override
     public List<AbortedTransaction> abortedTransactions(long from, long below) throws IOException {
-        return looked(state -> {
+        return withRetries(state -> {
             // Retention may have deleted the markers for records that were just read.
             if (from < state.segments()[0].baseOffset())
                 throw new OffsetOutOfRangeException(from, state.logStartOffset(), state.logEndOffset());
@@ -284,7 +284,7 @@ final class SegmentReader implements LogReader {
         T at(LogState state) throws IOException;
     }
 
-    private <T> T looked(Look<T> look) throws IOException {
+    private <T> T withRetries(Look<T> look) throws IOException {
         for (int missing = 0; ; ) {
             LogState state = states.get();
             try {
@@ -302,7 +302,7 @@ final class SegmentReader implements LogReader {
 
     @Override
     public LogPart part(long offset, Sought sought, int bytesBefore) throws IOException {
-        return looked(state -> SearchParts.part(state, offset, sought, bytesBefore));
+        return withRetries(state -> SearchParts.part(state, offset, sought, bytesBefore));
     }
 
     @Override
@@ -312,7 +312,7 @@ final class SegmentReader implements LogReader {
 
     @Override
     public List<StoredFile> oldestFiles(long below, int atMost) throws IOException {
-        return looked(state -> Retention.oldest(state, below, atMost));
+        return withRetries(state -> Retention.oldest(state, below, atMost));
     }
 
     @Override

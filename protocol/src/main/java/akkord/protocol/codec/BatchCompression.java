@@ -50,10 +50,10 @@ public enum BatchCompression {
     }
 
     /**
-     * What {@code compressed} holds.
+     * Decompresses the whole buffer.
      *
-     * @throws BatchTooLargeException it is more than {@code bytesMax}; no more than that is ever held
-     * @throws DamagedBatchException the codec cannot make sense of it
+     * @throws BatchTooLargeException the result exceeds {@code bytesMax}; no more than that is ever held
+     * @throws DamagedBatchException the data is not valid for this codec
      */
     byte[] decompress(ByteBuffer compressed, int bytesMax) throws IOException {
         ByteArrayOutputStream plain =

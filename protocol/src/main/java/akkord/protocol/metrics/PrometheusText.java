@@ -34,7 +34,7 @@ public final class PrometheusText implements Iterator<String> {
         do {
             Family family = left.element();
             if (family instanceof Family.Summaries summaries) write(summaries);
-            else if (!writeOn((Family.Numbers) family)) break;
+            else if (!continueWriting((Family.Numbers) family)) break;
             left.remove();
             series = 0;
         } while (hasNext() && text.length() < PIECE_CHARS);
@@ -42,7 +42,7 @@ public final class PrometheusText implements Iterator<String> {
     }
 
     /** False if the piece is full before the family's end. */
-    private boolean writeOn(Family.Numbers family) {
+    private boolean continueWriting(Family.Numbers family) {
         Metric metric = family.metric();
         if (series == 0) head(metric.name(), metric.kind() == Metric.Kind.COUNTER ? "counter" : "gauge", metric.help());
         while (series < family.size()) {

@@ -1,6 +1,6 @@
 package akkord.protocol.partition;
 
-/** What an acknowledgement waits for. */
+/** The durability that a producer's acknowledgement waits for. */
 public enum Acks {
     /** Nothing: answered before it is written. */
     NONE,

@@ -68,13 +68,13 @@ public final class PartitionSearch {
      *
      * @param readable the end of the readable log: a batch boundary at or above {@link #below}
      */
-    public void next(LogReader log, long readable, SearchStep step, BooleanSupplier mayGoOn) throws IOException {
+    public void next(LogReader log, long readable, SearchStep step, BooleanSupplier mayContinue) throws IOException {
         try {
             do {
                 // Skip records that were deleted meanwhile.
                 from = Math.max(from, log.logStartOffset());
                 if (!isOver()) look(log, readable, step);
-            } while (!isOver() && !step.isFull() && mayGoOn.getAsBoolean());
+            } while (!isOver() && !step.isFull() && mayContinue.getAsBoolean());
         } finally {
             buffer = NONE;
         }
@@ -86,8 +86,8 @@ public final class PartitionSearch {
             if (next < part.from() || next >= part.below())
                 part = log.part(next, conditions.sought(isNewestFirst), pieceBytes / 2);
             if (!part.mayHold()) skip(log, step);
-            else if (isNewestFirst) lookBack(log, readable, step);
-            else lookOn(log, readable, step);
+            else if (isNewestFirst) searchBackward(log, readable, step);
+            else searchForward(log, readable, step);
         } catch (OffsetOutOfRangeException outside) {
             if (log.logStartOffset() <= from) throw outside;
         }
@@ -100,7 +100,7 @@ public final class PartitionSearch {
         step.skipped(before - log.sizeBytes(from, below));
     }
 
-    private void lookOn(LogReader log, long readable, SearchStep step) throws IOException {
+    private void searchForward(LogReader log, long readable, SearchStep step) throws IOException {
         LogPiece piece = read(log, from, readable, step);
         // compaction may leave nothing up to the end
         if (piece.isEmpty()) from = below;
@@ -118,7 +118,7 @@ public final class PartitionSearch {
         }
     }
 
-    private void lookBack(LogReader log, long readable, SearchStep step) throws IOException {
+    private void searchBackward(LogReader log, long readable, SearchStep step) throws IOException {
         long start = Math.max(from, part.from());
         LogPiece piece = read(log, start, readable, step);
         // Where the log's index is sparse, a part is larger than a piece: advance to its last piece.

@@ -1,6 +1,6 @@
 package akkord.protocol.security;
 
-/** What an ACL allows or denies, with Kafka's names and codes. */
+/** The operations that an ACL allows or denies, with Kafka's names and codes. */
 public enum Operation {
     /** In ACLs only. */
     ALL(2),

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a quota limits. */
+/** The kinds of quota. */
 public enum QuotaKind {
     /** Bytes a second at each node. */
     PRODUCER_BYTE_RATE,

@@ -112,7 +112,8 @@ public final class ShareKeepers {
                 .map(range -> AckBatch.of(range.first(), range.last(), AckType.GAP))
                 .toList();
         acknowledge(memberId, key, batches).whenComplete((done, failure) -> {
-            if (failure != null) LOG.debug("offsets {} of {} wait for their locks", gaps, key, failure);
+            if (failure != null)
+                LOG.debug("offsets {} of {} were not skipped; their locks will expire", gaps, key, failure);
         });
     }
 
@@ -127,7 +128,12 @@ public final class ShareKeepers {
         shares.get()
                 .<Released>ask(key, replyTo -> new ReleaseAll(memberId, replyTo))
                 .whenComplete((released, failure) -> {
-                    if (failure != null) LOG.info("what {} has of {} waits for its locks", memberId, key, failure);
+                    if (failure != null)
+                        LOG.info(
+                                "the records that {} holds of {} were not released; their locks will expire",
+                                memberId,
+                                key,
+                                failure);
                 });
     }
 }

@@ -52,7 +52,7 @@ public final class History {
 
     /** Whether no event and no usable snapshot is left. */
     boolean isEmpty() {
-        return events.isEmpty() && snapshots.values().stream().allMatch(snapshot -> isOver(snapshot.sequenceNr()));
+        return events.isEmpty() && snapshots.values().stream().allMatch(snapshot -> isObsolete(snapshot.sequenceNr()));
     }
 
     /**
@@ -60,7 +60,7 @@ public final class History {
      * when the whole history is deleted. An actor must not recover from such a snapshot, which remains if its node
      * crashed before deleting it or if it was saved late.
      */
-    private boolean isOver(long snapshot) {
+    private boolean isObsolete(long snapshot) {
         // parts of snapshots have no events
         boolean hadEvents = lastFrom > 0;
         return hadEvents && snapshot < firstStored() - 1;
@@ -72,8 +72,8 @@ public final class History {
      * completely.
      */
     boolean lacks(long from) {
-        return isOver(from - 1)
-                && (from > 1 || snapshots.values().stream().anyMatch(snapshot -> !isOver(snapshot.sequenceNr())));
+        return isObsolete(from - 1)
+                && (from > 1 || snapshots.values().stream().anyMatch(snapshot -> !isObsolete(snapshot.sequenceNr())));
     }
 
     Outcome write(Operation.Write write) {
@@ -134,7 +134,7 @@ public final class History {
     StoredSnapshot newestSnapshot(SnapshotRange range) {
         for (Map.Entry<Long, StoredSnapshot> entry : snapshots.descendingMap().entrySet()) {
             StoredSnapshot snapshot = entry.getValue();
-            if (range.holds(snapshot.sequenceNr(), snapshot.timestampMillis()) && !isOver(snapshot.sequenceNr()))
+            if (range.holds(snapshot.sequenceNr(), snapshot.timestampMillis()) && !isObsolete(snapshot.sequenceNr()))
                 return snapshot;
         }
         return null;

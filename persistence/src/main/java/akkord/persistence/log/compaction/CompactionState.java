@@ -3,11 +3,11 @@ package akkord.persistence.log.compaction;
 import akkord.protocol.partition.CompactionProgress;
 
 /**
- * What the last compaction pass left behind in one log.
+ * The state of one log after its last compaction pass.
  *
  * @param dirtyFrom the next pass maps keys from this offset on
- * @param cleanBelow no record depends on a tombstone or marker below this offset; less than {@code dirtyFrom} if a batch could not
- *     be read
+ * @param cleanBelow no record depends on a tombstone or marker below this offset; less than {@code dirtyFrom} if a
+ *     batch could not be read
  * @param removableBelow the tombstones and markers that are removed next lie below this offset; 0 if there are none
  * @param removableAtMillis when all of those have expired
  */
@@ -16,7 +16,7 @@ public record CompactionState(long dirtyFrom, long cleanBelow, long removableBel
     /** Of a log that was never compacted. */
     public static final CompactionState NONE = new CompactionState(0, 0, 0, 0);
 
-    /** What the replica reports to the others. */
+    /** The progress that the replica reports to the others. */
     public CompactionProgress progress(long logStartOffset, long nowMillis) {
         return new CompactionProgress(Math.max(cleanBelow, logStartOffset), hasExpired(nowMillis) ? removableBelow : 0);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Survivors {
 
-    /** What is left of a batch. */
+    /** How much of a batch is kept. */
     public enum Left {
         /** All of it. */
         SAME,
@@ -114,7 +114,7 @@ public final class Survivors {
         return changed;
     }
 
-    /** What stays of a removed batch that is the last of its segment: its header, or all of a marker. */
+    /** The part that is kept of a removed batch that is the last of its segment: its header, or all of a marker. */
     public ByteBuffer remainder(ByteBuffer batches, int at) {
         return RecordBatch.isControl(batches, at)
                 ? copy(batches, at)

@@ -1,13 +1,12 @@
 /**
- * What compaction keeps: the rules, without files, clock or actors.
+ * The rules of compaction, without files, clock or actors.
  *
- * <p>A pass over a log first learns the latest offset of each key in the part that was not compacted before
- * ({@link akkord.persistence.log.compaction.KeyOffsets}, of bounded size: what does not fit waits for the next pass). Then it
- * goes through the log from its start and asks {@link akkord.persistence.log.compaction.Survivors} of each batch what is left
- * of it. {@link akkord.persistence.log.compaction.Cleanable} says which part of a log may be compacted, and whether it is
- * worth it.
+ * <p>A pass first maps the latest offset of each key in the dirty part of a log ({@link
+ * akkord.persistence.log.compaction.KeyOffsets}; keys that do not fit wait for the next pass). It then reads the log
+ * from its start, and {@link akkord.persistence.log.compaction.Survivors} decides what to keep of each batch. {@link
+ * akkord.persistence.log.compaction.Cleanable} says which part of a log may be compacted, and whether that is worth it.
  *
- * <p>May know: batches, settings of a topic, what a log knows of its producers. May not know: segments, files, who is asking.
+ * <p>May know: batches, a topic's settings, the log's producer state. May not know: segments, files, callers.
  */
 @NullMarked
 package akkord.persistence.log.compaction;

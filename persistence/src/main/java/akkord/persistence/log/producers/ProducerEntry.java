@@ -27,12 +27,12 @@ public record ProducerEntry(
         int unbroken) {
 
     /** The most batches that a producer may have in flight. Their offsets are needed to answer retries. */
-    private static final int UNDER_WAY_MAX = 5;
+    private static final int IN_FLIGHT_MAX = 5;
 
     /**
      * Twice the in-flight limit: the uncommitted batches may be truncated, and the ones before them are needed then.
      */
-    static final int BATCHES_MAX = 2 * UNDER_WAY_MAX;
+    static final int BATCHES_MAX = 2 * IN_FLIGHT_MAX;
 
     /** Sequence numbers wrap around, and a batch that is ahead must not be mistaken for an old duplicate. */
     static final int UNBROKEN_MAX = 1 << 29;
@@ -127,7 +127,7 @@ public record ProducerEntry(
         List<BatchMark> left = batches.stream()
                 .filter(mark -> mark.baseOffset() < logEndOffset)
                 .toList();
-        if (left.size() < UNDER_WAY_MAX) return null;
+        if (left.size() < IN_FLIGHT_MAX) return null;
         int cut = distance(left.get(left.size() - 1).lastSequence(), lastSequence());
         int stillUnbroken = Math.max(unbroken(left), unbroken - cut);
         long openFrom = transactionFirstOffset < logEndOffset ? transactionFirstOffset : NO_TRANSACTION;
@@ -152,15 +152,15 @@ public record ProducerEntry(
                     TransactionNumber.NONE,
                     begins,
                     unbroken(null, 0, mark));
-        boolean goesOn = before.epoch == epoch && !before.batches.isEmpty();
+        boolean continuesEpoch = before.epoch == epoch && !before.batches.isEmpty();
         return new ProducerEntry(
                 producerId,
                 epoch,
-                goesOn ? before.batchesWith(mark) : List.of(mark),
+                continuesEpoch ? before.batchesWith(mark) : List.of(mark),
                 nowMillis,
                 before.coordinatorEpoch,
                 before.isInTransaction() ? before.transactionFirstOffset : begins,
-                goesOn ? unbroken(before.newest(), before.unbroken, mark) : unbroken(null, 0, mark));
+                continuesEpoch ? unbroken(before.newest(), before.unbroken, mark) : unbroken(null, 0, mark));
     }
 
     /**
@@ -192,14 +192,14 @@ public record ProducerEntry(
             @Nullable ProducerEntry before, long producerId, short newEpoch, int number, long nowMillis) {
         if (before == null)
             return new ProducerEntry(producerId, newEpoch, List.of(), nowMillis, number, NO_TRANSACTION, UNKNOWN);
-        boolean beginsAnew = newEpoch > before.epoch;
+        boolean isNewEpoch = newEpoch > before.epoch;
         return new ProducerEntry(
                 producerId,
-                beginsAnew ? newEpoch : before.epoch,
-                beginsAnew ? List.of() : before.batches,
+                isNewEpoch ? newEpoch : before.epoch,
+                isNewEpoch ? List.of() : before.batches,
                 nowMillis,
                 TransactionNumber.isAfter(number, before.coordinatorEpoch) ? number : before.coordinatorEpoch,
                 NO_TRANSACTION,
-                beginsAnew ? 0 : before.unbroken);
+                isNewEpoch ? 0 : before.unbroken);
     }
 }

@@ -36,15 +36,15 @@ public final class ProducerOrder {
     static final long HELD_UP_MILLIS_MAX = 10_000;
 
     private static final int HALF_OF_ALL_SEQUENCES = 1 << 30;
-    private static final long NOBODY = -1;
+    private static final long NOT_STARTED = -1;
 
     /** A producer's first refused batch that has not been retried yet. */
     private static final class Missing {
         final short epoch;
         final int sequence;
         final Object connection;
-        long holdsUpSinceMillis = NOBODY;
-        long onOthersSinceMillis = NOBODY;
+        long holdsUpSinceMillis = NOT_STARTED;
+        long onOthersSinceMillis = NOT_STARTED;
 
         Missing(short epoch, int sequence, Object connection) {
             this.epoch = epoch;
@@ -92,25 +92,25 @@ public final class ProducerOrder {
 
         int sequence = RecordBatch.baseSequence(batches, at);
         short epoch = RecordBatch.producerEpoch(batches, at);
-        boolean comesAgain = !missing.isEmpty() && comesAgain(producerId, epoch, sequence, connection, nowMillis);
-        if (sequence != 0 && !comesAgain && !known.knows(batches)) return tooEarly(producerId, sequence);
+        boolean isRetry = !missing.isEmpty() && isRetry(producerId, epoch, sequence, connection, nowMillis);
+        if (sequence != 0 && !isRetry && !known.knows(batches)) return tooEarly(producerId, sequence);
         ProducerVerdict verdict = known.stage(batches, transaction, nowMillis);
         if (verdict instanceof Refused refused)
-            return refused.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !comesAgain
+            return refused.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !isRetry
                     ? tooEarly(producerId, sequence)
                     : refused;
         if (!missing.isEmpty()) missing.remove(producerId);
         return verdict;
     }
 
-    private boolean comesAgain(long producerId, short epoch, int sequence, Object connection, long nowMillis) {
+    private boolean isRetry(long producerId, short epoch, int sequence, Object connection, long nowMillis) {
         Missing first = missing.get(producerId);
         if (first == null || first.epoch != epoch) return false;
         if (first.sequence == sequence) {
-            if (first.onOthersSinceMillis == NOBODY) first.onOthersSinceMillis = nowMillis;
+            if (first.onOthersSinceMillis == NOT_STARTED) first.onOthersSinceMillis = nowMillis;
             return first.connection.equals(connection) || isLong(first.onOthersSinceMillis, nowMillis);
         }
-        if (first.holdsUpSinceMillis == NOBODY) first.holdsUpSinceMillis = nowMillis;
+        if (first.holdsUpSinceMillis == NOT_STARTED) first.holdsUpSinceMillis = nowMillis;
         if (isLong(first.holdsUpSinceMillis, nowMillis)) missing.remove(producerId);
         return false;
     }

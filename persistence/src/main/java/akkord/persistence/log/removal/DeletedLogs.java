@@ -56,7 +56,7 @@ public final class DeletedLogs {
         try {
             forget();
         } catch (IOException fullDisk) {
-            LogFiles.LOG.warn("that logs were deleted cannot be noted yet", fullDisk);
+            LogFiles.LOG.warn("the checkpoints cannot be written yet after the deletion of logs", fullDisk);
         }
     }
 

@@ -69,7 +69,7 @@ public final class BatchScan {
                         expected,
                         "a record batch with offsets " + RecordBatch.baseOffset(buffer, at) + " to " + last + " where "
                                 + expected + " to " + (endOffset - 1) + " belong");
-            if (last >= startOffset && !isWhatWasWritten(position, size, RecordBatch.crc(buffer, at)))
+            if (last >= startOffset && !isChecksumValid(position, size, RecordBatch.crc(buffer, at)))
                 return fault(
                         position, expected, "the checksum of the record batch with offset " + expected + " is wrong");
             expected = last + 1;
@@ -83,7 +83,7 @@ public final class BatchScan {
         return new Fault(position, Math.max(expected, startOffset), what);
     }
 
-    private boolean isWhatWasWritten(long batch, int size, int checksum) throws IOException {
+    private boolean isChecksumValid(long batch, int size, int checksum) throws IOException {
         CRC32C crc = new CRC32C();
         long end = batch + size;
         for (long position = batch + RecordBatch.CHECKSUM_FROM; position < end; ) {
