@@ -7,15 +7,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On the leader: what several nodes want appended at the same time becomes one entry of Raft's log, which is sent to the
- * other voters and forced to the disks once for all of them.
+ * On the leader, joins concurrent appends from several nodes into one Raft entry, so that they are replicated and
+ * forced to disk together.
  */
 final class LeaderQueue {
 
     private final JournalSettings.Tuning tuning;
     private final EntryQueue<Waiting, RaftNode.Applied> queue;
 
-    /** @param entry with its operations; see {@link Entry} */
+    /** @param entry the encoded {@link Entry} */
     private record Waiting(byte[] entry, CompletableFuture<byte[]> done) implements EntryQueue.Part {
         @Override
         public int sizeBytes() {
@@ -29,7 +29,7 @@ final class LeaderQueue {
         CompletableFuture<RaftNode.Applied> append(byte[] entry);
     }
 
-    private record ToLog(Log log) implements EntryQueue.Journey<Waiting, RaftNode.Applied> {
+    private record ToLog(Log log) implements EntryQueue.Sender<Waiting, RaftNode.Applied> {
         @Override
         public CompletableFuture<RaftNode.Applied> send(List<Waiting> parts, int sizeBytes) {
             if (parts.size() == 1) return log.append(parts.get(0).entry());
@@ -41,7 +41,7 @@ final class LeaderQueue {
         }
 
         @Override
-        public void arrived(List<Waiting> parts, RaftNode.@Nullable Applied applied, @Nullable Throwable failure) {
+        public void completed(List<Waiting> parts, RaftNode.@Nullable Applied applied, @Nullable Throwable failure) {
             if (applied == null) {
                 parts.forEach(waiting -> waiting.done().completeExceptionally(failure));
                 return;
@@ -52,7 +52,7 @@ final class LeaderQueue {
         }
     }
 
-    /** @param gathered runs what it is given when {@code gather-max} is over */
+    /** @param gathered runs a task after the delay {@code gather-max} */
     LeaderQueue(Log log, JournalSettings.Tuning tuning, Executor gathered) {
         this.tuning = tuning;
         this.queue = new EntryQueue<>(new ToLog(log), tuning, gathered);

@@ -51,10 +51,10 @@ public enum BatchCompression {
     }
 
     /**
-     * What {@code compressed} holds.
+     * Decompresses the whole buffer.
      *
-     * @throws BatchTooLargeException it is more than {@code bytesMax}; no more than that is ever held
-     * @throws DamagedBatchException the codec cannot make sense of it
+     * @throws BatchTooLargeException the result exceeds {@code bytesMax}; no more than that is ever held
+     * @throws DamagedBatchException the data is not valid for this codec
      */
     byte[] decompress(ByteBuffer compressed, int bytesMax, DecodingPermit permit) throws IOException {
         try {
@@ -90,7 +90,7 @@ public enum BatchCompression {
         return size;
     }
 
-    /** The same piece by piece. What the codec cannot make sense of, it refuses as it likes. */
+    /** Decompresses as a stream. On invalid input, the exception depends on the codec. */
     InputStream unpack(ByteBuffer compressed) {
         return codec().wrapForInput(compressed, MAGIC, BufferSupplier.NO_CACHING);
     }
