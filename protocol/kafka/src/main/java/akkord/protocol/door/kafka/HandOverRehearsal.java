@@ -18,8 +18,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A partition's leader stops while a producer writes to it, and another node takes over. Part of what is run once after
- * a build: what a hand-over needs is otherwise loaded while clients wait for it, on every node for the first time.
+ * Stops a partition's leader while a producer writes to it, so that another node takes over. Runs once after a build to
+ * record the classes of a hand-over; otherwise each node would load them during its first hand-over, while clients
+ * wait.
  */
 public final class HandOverRehearsal {
 
@@ -52,7 +53,7 @@ public final class HandOverRehearsal {
         }
     }
 
-    /** One batch for each record, several under way at any time: some meet the old leader when it leads no more. */
+    /** Sends one batch per record, several in flight, so that some reach the old leader after it has resigned. */
     private static void produce(String server, Thread stopping)
             throws InterruptedException, ExecutionException, TimeoutException {
         Map<String, Object> settings =

@@ -41,7 +41,7 @@ public final class KafkaDoor {
     }
 
     /**
-     * Opens the port; 0 takes any free one. Fails with {@link java.io.IOException} when it cannot be had.
+     * Opens the port; 0 picks a free one. Fails with {@link java.io.IOException} if the port cannot be bound.
      *
      * @param host the address to listen on
      */
@@ -50,7 +50,7 @@ public final class KafkaDoor {
         return prepare(context, settings).bind(new InetSocketAddress(host, port));
     }
 
-    /** Makes everything but the port, so that a node can do it while it waits for something else. */
+    /** Builds the door without binding its port, so that a starting node can overlap this with other work. */
     public static Prepared prepare(KafkaDoorContext context, KafkaDoorSettings settings) {
         ThreadPoolExecutor workers = new ThreadPoolExecutor(
                 settings.workers(),
@@ -130,12 +130,12 @@ public final class KafkaDoor {
         return counters;
     }
 
-    /** Shares of time are measured from now on. */
+    /** The door's metrics. Idle ratios are measured from this call on. */
     public Reporter newMetrics() {
         return new KafkaDoorMetrics(this, settings);
     }
 
-    /** Takes nothing more, answers what is under way within the drain timeout, then closes everything. */
+    /** Stops accepting requests, answers those in flight within the drain timeout, then closes all connections. */
     public CompletionStage<Void> close() {
         return listener.close().whenComplete((closed, failure) -> workers.shutdown());
     }

@@ -20,15 +20,15 @@ public interface KafkaDoorContext
                 SettingContext,
                 ClusterContext {
 
-    /** Of the program, for the page a browser gets. */
+    /** Akkord's version, shown on the welcome page. */
     String version();
 
-    /** Asked once; the node's other doors count in the same one. */
+    /** Called once. All doors of the node share the ledger. */
     default QuotaLedger quotas() {
         return QuotaLedger.NONE;
     }
 
-    /** Asked once; shared by all doors of the node. */
+    /** Called once. All doors of the node share the budget. */
     default MemoryBudget memory() {
         return MemoryBudget.unlimited();
     }

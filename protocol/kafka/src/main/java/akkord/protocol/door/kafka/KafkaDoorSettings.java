@@ -13,21 +13,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The door's bounds: those that Kafka has too from the block {@code broker}, its own from
- * {@code akkord.kafka}.
+ * The door's limits. Those that Kafka also has come from the block {@code broker}, the rest from {@code akkord.kafka}.
  *
- * @param transport how sockets are served
+ * @param transport the Netty transport
  * @param workers threads for requests that may block
- * @param workersWaitingMax requests that may wait for one of them
- * @param topicWaitMax how long a client is kept waiting until topics it made serve
+ * @param workersWaitingMax requests that may queue for a worker
+ * @param topicWaitMax how long a response is delayed until newly created topics are ready
  */
 public record KafkaDoorSettings(
         Transport transport, ListenerSettings listener, int workers, int workersWaitingMax, Duration topicWaitMax) {
 
     /**
      * @param own the block {@code akkord.kafka}
-     * @param broker what the node was started with
-     * @param now what holds at the moment, for what can change while the door is open
+     * @param broker the settings at the node's start
+     * @param now the current settings, for those that are dynamic
      */
     public static KafkaDoorSettings of(Config own, BrokerSettings broker, Supplier<BrokerSettings> now) {
         ConnectionSettings connection = new ConnectionSettings(
@@ -65,7 +64,7 @@ public record KafkaDoorSettings(
                 overrides(broker.text("max.connections.per.ip.overrides")));
     }
 
-    /** {@code address:count} pairs with commas between; what is not one is passed over. */
+    /** Parses comma-separated {@code address:count} pairs and skips malformed ones. */
     private static Map<String, Integer> overrides(@Nullable String text) {
         Map<String, Integer> counts = new HashMap<>();
         if (text == null) return counts;

@@ -19,9 +19,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * One record through a Kafka port and back, and groups that share a topic, by Kafka's own client: what a node's first
- * clients will ask of it.
- * Run once after a build, so that the classes it takes are in the archive that makes starts fast.
+ * Produces and consumes one record and runs consumer groups with Kafka's own client, as a node's first clients will.
+ * Runs once after a build, so that the classes it loads are in the archive that speeds up starts.
  */
 public final class Rehearsal {
 
@@ -90,7 +89,7 @@ public final class Rehearsal {
                 "rehearsal-" + protocol,
                 ConsumerConfig.GROUP_PROTOCOL_CONFIG,
                 protocol));
-        // members of the other protocol are told by the node how often to report
+        // // in the consumer protocol the node sets the heartbeat interval
         if (protocol.equals(CLASSIC)) settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 100);
         KafkaConsumer<byte[], byte[]> member =
                 new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());

@@ -37,7 +37,7 @@ public final class RequestTable implements RequestKinds {
     private final ReplicaFetchHandler followers;
 
     /**
-     * @param topicWaitMax how long a client is kept waiting until topics it made serve, and changes are shown
+     * @param topicWaitMax how long a response is delayed until new topics are ready and metadata changes are visible
      */
     public RequestTable(KafkaDoorContext context, Duration topicWaitMax) {
         Leaders leaders = new Leaders(context);

@@ -4,7 +4,7 @@ import akkord.protocol.door.kafka.connection.Page;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 
-/** What a browser on the Kafka port is shown: what this is, that it runs, and where the rest is. */
+/** The page that a browser gets on the Kafka port: identifies the node and points to its gRPC port. */
 final class WelcomePage implements Page {
 
     private final KafkaDoorContext context;

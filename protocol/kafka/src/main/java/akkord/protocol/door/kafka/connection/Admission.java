@@ -12,20 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts a connection against the limits, which are for clients: a node that follows another is neither counted nor refused,
- * or clients could keep replicas from their leader. Kafka has a listener of its own for nodes; here all come to one port, and
- * perhaps from one address, so that only the first request tells them apart. Who comes when there are too many is therefore
- * heard before it is refused. Where nodes prove what they are, the claim counts only once the login has shown it.
- * Leaves the pipeline with that request. Event loop only.
+ * Counts a connection against the connection limits. Followers are exempt, or clients could keep replicas from their
+ * leader. Kafka has a separate listener for brokers; here nodes and clients may share a port and an address, so only
+ * the first request tells them apart. A connection over the limit is therefore refused only after its first request. If
+ * nodes authenticate, the exemption starts after the login. Leaves the pipeline with the first request. Event loop
+ * only.
  */
 final class Admission extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
-    /** Who comes when there are too many says what it is within this time: a node does at once. */
+    /** A connection over the limit must send its first request within this time; a node does so at once. */
     private static final long SILENT_MILLIS_MAX = 1000;
 
-    /** Where a frame has them, behind its length. */
+    /** Offsets of the API key and the client id in a frame, counting its length prefix. */
     private static final int KEY_AT = 4;
 
     private static final int CLIENT_ID_AT = 14;
@@ -37,7 +37,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     private Runnable onNode = () -> {};
 
     private enum Place {
-        /** It takes none, or none any more. */
+        /** Not counted. */
         NONE,
         COUNTED,
         BEYOND
@@ -70,7 +70,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
         onNode.run();
     }
 
-    /** A second call changes nothing. */
+    /** Releases the connection's slot. Idempotent. */
     void leave() {
         if (place == Place.COUNTED) limits.leave(address);
         if (place == Place.BEYOND) limits.leaveBeyond();

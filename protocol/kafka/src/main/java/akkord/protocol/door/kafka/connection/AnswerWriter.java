@@ -9,12 +9,12 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.jspecify.annotations.Nullable;
 
-/** Where generated messages write themselves to: a buffer, and the places where records of files belong. */
+/** The target for serializing generated messages: a buffer, plus the positions at which file regions are inserted. */
 final class AnswerWriter implements Writable {
 
     /**
-     * Records that one answer may hold copies of; what comes after leaves as file regions, however small. Less than a
-     * power of two, so that what stands around them does not double the buffer once more, to 2 MiB.
+     * The most record bytes copied into one response; further records are sent as file regions, however small. Below a
+     * power of two, so that the other fields do not double the buffer again, to 2 MiB.
      */
     private static final long COPIED_BYTES_MAX = 960 * 1024;
 
@@ -40,7 +40,7 @@ final class AnswerWriter implements Writable {
         return copiedBytes;
     }
 
-    /** The interface of the messages cannot throw it. */
+    /** Throws the I/O error that {@link Writable}'s methods could not. */
     void rethrow() throws IOException {
         if (failure != null) throw failure;
     }
@@ -56,7 +56,7 @@ final class AnswerWriter implements Writable {
         }
     }
 
-    /** A few bytes travel better in the answer's own buffer: one system call and one packet instead of two. */
+    /** Copies small records into the response buffer: one system call and one packet instead of two. */
     private void copy(SliceRecords records) {
         int length = records.sizeInBytes();
         if (length > 0) {

@@ -41,7 +41,7 @@ final class BoundedReader extends ByteBufferAccessor {
         return lastInt;
     }
 
-    /** The generated readers ask this right after a count, which a compact array tells one too high. */
+    /** The generated readers call this right after reading an array's length, which compact arrays encode plus one. */
     @Override
     public int remaining() {
         int left = super.remaining();

@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.jspecify.annotations.Nullable;
 
-/** One request under way, and the place its answer goes to. Any thread may answer; the first answer counts. */
+/** One request in flight and the slot for its response. Any thread may respond; the first response wins. */
 public final class Call {
 
     private static final Runnable NOTHING = () -> {};
@@ -85,12 +85,12 @@ public final class Call {
         return clientId;
     }
 
-    /** Who has sent it. */
+    /** The request's sender. */
     public Caller caller() {
         return caller;
     }
 
-    /** The name of the listener that it came in at: clients are told the addresses of that one. */
+    /** The listener on which the request arrived. Responses advertise that listener's addresses. */
     public String listener() {
         return connection.login().listener().name();
     }
@@ -104,7 +104,7 @@ public final class Call {
         return connection.channel().eventLoop();
     }
 
-    /** {@code action} runs on the event loop, soon. When that has stopped, nobody waits for an answer. */
+    /** Runs {@code action} on the event loop. If that has stopped, ends the call without a response. */
     public void execute(Runnable action) {
         try {
             eventLoop().execute(action);
@@ -113,7 +113,7 @@ public final class Call {
         }
     }
 
-    /** {@code action} runs on the event loop, unless what is returned has run before. */
+    /** Schedules {@code action} on the event loop. The returned action cancels it. */
     public Runnable after(long nanos, Runnable action) {
         Future<?> later = eventLoop().schedule(action, nanos, TimeUnit.NANOSECONDS);
         return () -> later.cancel(false);
@@ -124,7 +124,7 @@ public final class Call {
         return connection.channel().id();
     }
 
-    /** What handlers remember of the connection. */
+    /** Per-connection state of handlers. */
     public AttributeMap ofConnection() {
         return connection.channel();
     }
@@ -135,8 +135,8 @@ public final class Call {
     }
 
     /**
-     * The same, but only if the client has closed it, or its end of it has broken; not if this node has, because nothing
-     * came for long, what came was wrong, or the node stops.
+     * Like {@link #onConnectionClosed}, but only if the client closed the connection or its end broke; not if this node
+     * closed it because of a timeout, a bad request or a shutdown.
      */
     public void onClientClosed(Runnable action) {
         onConnectionClosed(() -> {
@@ -145,8 +145,8 @@ public final class Call {
     }
 
     /**
-     * Keeps the request's bytes, of which records in it are slices, until the returned action has run, from any
-     * thread, once. To be called before the call has ended.
+     * Retains the request's buffer, which its records are slices of. Run the returned action once, on any thread, to
+     * release it. Must be called before the call ends.
      */
     public Runnable holdBytes() {
         frame.retain();
@@ -172,7 +172,10 @@ public final class Call {
         usableTopics = usable;
     }
 
-    /** {@code change} is made to the answer before it is sent; not to that of {@link #fail}, which only repeats the request. */
+    /**
+     * Applies {@code change} to the response before it is sent, except to that of {@link #fail}, which only echoes the
+     * request.
+     */
     public void amendAnswer(Consumer<ApiMessage> change) {
         amendment = amendment == null ? change : amendment.andThen(change);
     }
@@ -202,7 +205,7 @@ public final class Call {
         end(new Outcome.Silence());
     }
 
-    /** Closes the connection once what was asked before is answered. */
+    /** Closes the connection after the responses to earlier requests. */
     public void hangUp(String why) {
         end(new Outcome.HangUp(why));
     }
@@ -223,7 +226,7 @@ public final class Call {
         else end(new Outcome.Answer(response.data(), version, NOTHING));
     }
 
-    /** Nobody waits for the answer any more. */
+    /** Whether the connection is closing or closed, so that no response will be sent. */
     public boolean isAbandoned() {
         return abandoned;
     }
@@ -234,7 +237,7 @@ public final class Call {
         else onHurry = action;
     }
 
-    /** What was asked before on this connection and waits need not wait any longer. Event loop only. */
+    /** Ends the waits of this connection's earlier requests. Event loop only. */
     public void hurryEarlier() {
         connection.hurryBefore(this);
     }
@@ -245,7 +248,7 @@ public final class Call {
         if (action != null) action.run();
     }
 
-    /** The client is gone: frees what an answer given holds; so does {@link #end} with one still to come. */
+    /** Marks the client as gone and frees the response, if there is one. {@link #end} frees a later one. */
     void abandon() {
         abandoned = true;
         freeAnswer();
@@ -253,7 +256,7 @@ public final class Call {
         releaseBytes();
     }
 
-    /** The answer will not be sent. */
+    /** Frees the resources of a response that will not be sent. */
     void freeAnswer() {
         if (outcome.get() instanceof Outcome.Answer answer && freed.compareAndSet(false, true))
             answer.ifUnsent().run();

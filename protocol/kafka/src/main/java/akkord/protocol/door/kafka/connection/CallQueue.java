@@ -23,7 +23,7 @@ final class CallQueue {
     private final ResponseEncoder encoder;
     private final RequestTimes times;
     private final UnsentAnswers unsentOfAll;
-    /** Of answers, without regions. */
+    /** Unsent response bytes, without file regions. */
     private final UnsentAnswers.Share unsent;
 
     private final ArrayDeque<Call> underWay = new ArrayDeque<>();
@@ -33,7 +33,7 @@ final class CallQueue {
     private long bufferBytesUnsent;
     private long sentBytes;
 
-    /** An answer is ready, but the client has not taken enough of the earlier ones. */
+    /** A response is ready, but the client has not read enough of the earlier ones. */
     private boolean stalled;
 
     /** @param scheduleDrain has {@link #sendReady} called soon */
@@ -63,7 +63,7 @@ final class CallQueue {
                 && maySend();
     }
 
-    /** Answers beyond these bounds wait as messages, which hold no copies and no memory of the network. */
+    /** Beyond these limits responses wait unserialized, so they hold no copied records and no network buffers. */
     private boolean maySend() {
         return channel.isWritable() && regionBytesUnsent < settings.regionBytesUnsentMax() && unsent.hasRoom();
     }
@@ -105,7 +105,7 @@ final class CallQueue {
 
     private boolean writeReady() {
         boolean written = false;
-        // When all together have too much, what was written is counted before the next one.
+        // // When the door's total is over its limit, count each written response before writing the next.
         while (isHeadReady() && maySend() && !(written && unsentOfAll.isFull())) {
             Call head = underWay.remove();
             requestBytesUnderWay -= head.frameBytes();
@@ -145,7 +145,9 @@ final class CallQueue {
         if (stalled || !unsent.isEmpty() || !channel.config().isAutoRead()) scheduleDrain.run();
     }
 
-    /** The last bytes of an answer are with the system, or lost; the channel counts them off right after this. */
+    /**
+     * Called when a response's write has completed or failed. The channel lowers its pending bytes right afterwards.
+     */
     private void answerSent() {
         if (!unsent.isEmpty()) scheduleDrain.run();
     }
@@ -167,7 +169,7 @@ final class CallQueue {
         return requestElementsUnderWay;
     }
 
-    /** Bytes that the client has taken after they had to wait for it, since the connection began. */
+    /** The total of bytes that the client has read after they were queued for it. */
     long sentBytes() {
         return sentBytes;
     }

@@ -25,15 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client: takes its frames, has them handled while earlier ones are still under way, and sends the answers
- * in the order of the requests. Reads nothing more while too much is under way or unsent, so that a client
- * that does not read costs a bounded amount. Event loop only, except {@link #ended} and {@link #sweep}.
+ * One client connection. Handles requests concurrently and sends the responses in request order. Stops reading while
+ * too much is in flight or unsent, so that a client that does not read costs a bounded amount. Event loop only, except
+ * {@link #ended} and {@link #sweep}.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements FrameReader.Frames {
 
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /** How long a client that was told goodbye may take to hang up itself. */
+    /** How long a client may take to close after the reply in its foreign protocol. */
     private static final long LINGER_MILLIS = 1000;
 
     private final ConnectionSettings settings;
@@ -49,12 +49,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
     private boolean reading;
-    /** The client is gone; what it has sent whole is still taken. */
+    /** The client is gone; its complete requests are still handled. */
     private boolean inputEnded;
 
-    /** It has given up on the answers, and sends those records again: taking them would double them, and lengthen the pause. */
+    /**
+     * The client disconnected while throttled and will resend its unacknowledged records. Appending them would
+     * duplicate them and lengthen the throttle.
+     */
     private boolean goneDuringPause;
-    /** Another protocol was answered: what comes until the client has hung up is thrown away. */
+    /** A foreign protocol was answered; input is discarded until the client closes. */
     private boolean saidGoodbye;
 
     Connection(
@@ -97,7 +100,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         reading = true;
         liveness.active();
         frames.read((ByteBuf) message);
-        // The channel would read on until its end of the read otherwise.
+        // // Otherwise Netty would keep reading until the end of its read loop.
         if (!isReady() && !saidGoodbye) channel.config().setAutoRead(false);
     }
 
@@ -188,7 +191,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
     }
 
-    /** Takes no request for so long. */
+    /** Reads no requests for this long. */
     void mute(long nanos) {
         mute.atLeastFor(nanos);
     }
@@ -250,17 +253,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         if (isReady()) frames.deliver();
         boolean ready = isReady();
         channel.config().setAutoRead(ready || saidGoodbye);
-        // A client that is not read from cannot be blamed for being slow.
+        // // The receive timeout does not run while reading is paused.
         liveness.insideFrame(ready && frames.isInsideFrame());
     }
 
-    /** Ends the connection once what was asked before is answered. */
+    /** Closes the connection after the responses to earlier requests. */
     @Override
     public void hangUp(String why) {
         if (!liveness.isEnding()) refuse(why);
     }
 
-    /** The same, and the log tells it also when the client has not waited. */
+    /** Like {@link #hangUp}, but logs the reason even if the client has already closed. */
     void refuse(String why) {
         liveness.end();
         LOG.info("closing the Kafka connection of {}: {}", channel.remoteAddress(), why);
@@ -272,7 +275,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** Another protocol was spoken: says so in that protocol, then hangs up when the client has. */
+    /** Replies to a foreign protocol in that protocol, then closes once the client has. */
     @Override
     public void foreign(ForeignProtocol protocol) {
         liveness.end();
@@ -284,7 +287,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** The node stops: nothing more is read, what is under way is answered, then the connection ends. Any thread. */
+    /** For shutdown: stops reading, answers the requests in flight, then closes. Any thread. */
     void drainAndClose() {
         channel.eventLoop().execute(() -> {
             liveness.end();
@@ -293,14 +296,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         });
     }
 
-    /** Closes what is idle, does not take its last answers, or sends one request too slowly. Any thread. */
+    /**
+     * Closes the connection if it is idle, does not read its last responses, or sends a request too slowly. Any thread.
+     */
     void sweep(long nowNanos) {
         if (liveness.isOver(nowNanos)) channel.eventLoop().execute(this::giveUp);
         else if (liveness.isTooSlow(nowNanos, frames.bytesSoFar()))
             channel.eventLoop().execute(() -> hangUp("it took too long to send a request"));
     }
 
-    /** Ends it now; what is under way or has come and was not taken is forgotten. */
+    /** Closes at once, dropping requests in flight and unread input. */
     private void giveUp() {
         liveness.end();
         channel.close();
@@ -319,7 +324,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         held.servesNode();
     }
 
-    /** Memory that its half request holds. A glimpse, from any thread. */
+    /** The memory held by an incomplete request. Approximate; any thread. */
     long partialRequestBytes() {
         return room.held();
     }
@@ -328,7 +333,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return liveness.lastActivityNanos();
     }
 
-    /** Lets go of a half request that others wait for the memory of. Any thread. */
+    /** Closes the connection to free its incomplete request's memory for others. Any thread. */
     void dropPartialRequest() {
         channel.eventLoop().execute(() -> {
             hangUp("half a request of it had stopped coming in, and others waited for that memory");
@@ -338,7 +343,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     @Override
     public void channelInactive(ChannelHandlerContext ignored) {
-        // Records sent without acks: nobody else would send them again.
+        // // Handle the buffered requests: records with acks=0 would not be resent.
         inputEnded = true;
         goneDuringPause = mute.isOn();
         try {
@@ -368,7 +373,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
     }
 
-    /** Whether this node has said that the connection is to end. Any thread. */
+    /** Whether this node has decided to close the connection. Any thread. */
     boolean isEnding() {
         return liveness.isEnding();
     }

@@ -3,16 +3,17 @@ package akkord.protocol.door.kafka.connection;
 import java.time.Duration;
 
 /**
- * The bounds of one connection.
+ * The limits of one connection.
  *
- * @param requestBytesMax largest frame
- * @param requestElementsMax elements of all arrays of one request
- * @param requestsUnderWayMax requests read and not yet answered, beyond which nothing more is read
- * @param requestBytesUnderWayMax their bytes, likewise; a single larger request is still read
- * @param regionBytesUnsentMax bytes of file regions not yet taken by the client, likewise
- * @param regionBytesMin records of at least so many bytes leave as a file region, fewer are copied
- * @param receiveTimeout how long one request may take to come in
- * @param idleTimeout how long nothing may happen; zero or less: for ever
+ * @param requestBytesMax the largest frame
+ * @param requestElementsMax elements in all arrays of one request
+ * @param requestsUnderWayMax requests in flight at which reading pauses
+ * @param requestBytesUnderWayMax bytes of requests in flight at which reading pauses; a single larger request is still
+ *     read
+ * @param regionBytesUnsentMax unsent bytes of file regions at which reading pauses
+ * @param regionBytesMin records of at least this size are sent as a file region, smaller ones are copied
+ * @param receiveTimeout how long one request may take to arrive
+ * @param idleTimeout how long the connection may be idle; zero or less for no limit
  */
 public record ConnectionSettings(
         int requestBytesMax,

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands between TLS and the {@link Connection}. What is encrypted cannot leave by sendfile, so regions of files are read here, a piece
- * at a time and only as fast as the client takes them: a piece is encrypted while the processor's cache still has it, and a client
- * that does not read holds one piece, a small one when the door's memory for unsent answers is full. Event loop only.
+ * Sits between TLS and the {@link Connection}. TLS rules out sendfile, so this reads file regions piece by piece, only
+ * as fast as the client receives them. A piece is encrypted while it is still in the CPU cache. A client that does not
+ * read holds one piece, a small one when the door's memory for unsent responses is full. Event loop only.
  */
 final class EncryptedTransfer extends ChannelDuplexHandler {
 
@@ -50,14 +50,16 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         this.waiting = new PendingWriteQueue(channel);
     }
 
-    /** Adds TLS and this to the pipeline; {@code login} hears of the handshake before anything is read. */
+    /**
+     * Adds TLS and this handler to the pipeline. {@code login} is notified of the handshake before any request is read.
+     */
     static void addTo(Channel channel, ChannelTls keys, Login login, UnsentAnswers unsentOfAll) {
         SslHandler tls = keys.server(channel.alloc());
         channel.pipeline().addLast(new HttpsHint(), tls, new EncryptedTransfer(channel, tls, unsentOfAll));
         tls.handshakeFuture().addListener(done -> {
             try {
                 if (done.isSuccess()) login.tlsEstablished(tls.engine().getSession());
-                // Who only looks whether the port is open is not worth a line.
+                // // Log only TLS errors, not port checks that just connect and close.
                 else if (done.cause() instanceof SSLException)
                     refuse(channel, "the TLS handshake has failed: " + ChannelTls.reason(done.cause()));
             } catch (AuthenticationException nameless) {
@@ -113,14 +115,14 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         unsent.count(bytesUnderWay);
         boolean isLast = readOfRegion == region.count();
         if (isLast) readOfRegion = 0;
-        // The connection takes the end of a region for the news that it has been sent.
+        // // The connection treats a region's release as the sign that it was sent.
         region.retain();
         context.write(piece, isLast ? waiting.remove() : context.newPromise()).addListener(sent -> {
             region.release();
             bytesUnderWay -= bytes;
             unsent.count(bytesUnderWay);
             if (!sent.isSuccess()) context.close();
-            // In a task of its own: other connections have their turn between two pieces.
+            // // In a separate task, so that other connections get a turn between pieces.
             else if (bytesUnderWay == 0 && !waiting.isEmpty())
                 context.executor().execute(() -> flush(context));
         });
@@ -132,7 +134,7 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         context.fireChannelInactive();
     }
 
-    /** Bytes that are no TLS are the client's fault, and are kept out of the log. */
+    /** Invalid TLS input is the client's fault, and is not logged as an error. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException broken) {

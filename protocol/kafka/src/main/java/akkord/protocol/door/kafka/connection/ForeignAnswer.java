@@ -4,14 +4,14 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
-/** The last words to a client that speaks {@link ForeignProtocol another protocol}, in that protocol. */
+/** The final reply to a client that speaks {@link ForeignProtocol another protocol}, in that protocol. */
 final class ForeignAnswer {
 
     private static final int FRAME_SETTINGS = 4;
     private static final int FRAME_GOAWAY = 7;
     private static final int ERROR_PROTOCOL = 1;
 
-    /** The last stream that counts: a client sends those behind it again, by itself and for ever. */
+    /** GOAWAY's last stream id. A client would retry streams above it automatically, without end. */
     private static final int STREAMS_ALL = Integer.MAX_VALUE;
 
     private ForeignAnswer() {}

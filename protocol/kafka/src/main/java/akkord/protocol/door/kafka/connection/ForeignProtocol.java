@@ -7,7 +7,7 @@ import java.util.Set;
 public enum ForeignProtocol {
     NONE,
     HTTP,
-    /** Of the answer only the head is wanted. */
+    /** An HTTP HEAD request: the reply has no body. */
     HTTP_HEAD,
     HTTP2,
     TLS;

@@ -17,7 +17,10 @@ public final class FrameAllocator implements RecvByteBufAllocator {
 
     static final int READ_BYTES_MAX = 64 * 1024;
 
-    /** Where a large frame is expected, only its beginning is read before it has a buffer: what is read has to be copied. */
+    /**
+     * When a large frame is expected, only this much is read before it has its own buffer, because these bytes must be
+     * copied.
+     */
     private static final int BEGINNING_BYTES = 512;
 
     private final RecvByteBufAllocator usual =
@@ -25,7 +28,7 @@ public final class FrameAllocator implements RecvByteBufAllocator {
     private @Nullable ByteBuf frame;
     private boolean expectsLargeFrame;
 
-    /** Reads go there until {@link #readElsewhere}; event loop only. */
+    /** Directs reads into {@code growing} until {@link #readElsewhere}. Event loop only. */
     void readInto(ByteBuf growing) {
         frame = growing;
     }

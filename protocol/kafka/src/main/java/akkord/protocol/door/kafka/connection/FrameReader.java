@@ -18,10 +18,10 @@ public final class FrameReader {
 
     private static final int GROWTH = 8;
 
-    /** From here on it doubles only: memory that nothing has come for must not be much more than what has. */
+    /** From this size on the buffer only doubles, so that its capacity stays close to the bytes received. */
     private static final int DOUBLES_FROM_BYTES = 1024 * 1024;
 
-    /** Who has sent a large frame gets as much for the next one at once, up to this: it need not be moved then. */
+    /** After a large frame, the next one's buffer starts at the same size, up to this limit, to avoid copying. */
     private static final int TRUSTED_BYTES_MAX = DOUBLES_FROM_BYTES;
 
     /** Frames up to this size never wait for room: those of ordinary clients in quiet times. */
@@ -46,12 +46,12 @@ public final class FrameReader {
         /** Takes over the reference. */
         void frame(ByteBuf frame);
 
-        /** Of the next frame. */
+        /** The minimum size of the next frame. */
         default int frameBytesMin() {
             return RequestDecoder.HEADER_BYTES_MIN;
         }
 
-        /** Of the next frame, where that is less than the reader's own bound. */
+        /** The maximum size of the next frame, if below the reader's own limit. */
         default int frameBytesMax() {
             return Integer.MAX_VALUE;
         }
@@ -68,7 +68,7 @@ public final class FrameReader {
             return true;
         }
 
-        /** All that was taken is free. */
+        /** Releases all memory reserved by {@link #takeRoom}. */
         default void giveRoomBack() {}
     }
 
@@ -93,7 +93,7 @@ public final class FrameReader {
         }
     }
 
-    /** Goes on with what was read before, as far as {@link Frames#isReady}. */
+    /** Delivers buffered frames while {@link Frames#isReady}. */
     void deliver() {
         while (!refused && unread != null && frames.isReady() && next(unread)) {}
         if (unread != null && (refused || !unread.isReadable())) {
@@ -107,7 +107,7 @@ public final class FrameReader {
         return awaitsRoom;
     }
 
-    /** There may be room now; {@link #deliver} goes on if so. */
+    /** Retries the memory reservation; {@link #deliver} continues if it succeeds. */
     void roomAgain() {
         awaitsRoom = false;
         ByteBuf frame = growing;
@@ -119,7 +119,7 @@ public final class FrameReader {
         return growing != null || (unread != null && frames.isReady());
     }
 
-    /** Bytes of that part; a glimpse when called from another thread. */
+    /** The bytes received of an incomplete frame; approximate on other threads. */
     long bytesSoFar() {
         ByteBuf frame = growing;
         return frame == null ? 0 : frame.writerIndex();
@@ -169,7 +169,7 @@ public final class FrameReader {
         return !awaitsRoom;
     }
 
-    /** Bytes that did not come through the allocator: a filter (TLS) stands before. */
+    /** Copies bytes that bypassed the allocator because a handler (TLS) comes first in the pipeline. */
     private boolean fill(ByteBuf in, ByteBuf frame) {
         frame.writeBytes(in, Math.min(in.readableBytes(), frame.writableBytes()));
         grow(frame);
@@ -190,7 +190,7 @@ public final class FrameReader {
         }
     }
 
-    /** After a large frame mostly comes another one. */
+    /** A large frame is usually followed by another. */
     private void expectAfter(int size) {
         lastLargeBytes = size > FrameAllocator.READ_BYTES_MAX ? size : 0;
         allocator.expectLargeFrame(lastLargeBytes > 0);
@@ -207,7 +207,10 @@ public final class FrameReader {
         }
     }
 
-    /** Into new memory, with as much room again: much may come while nothing is taken. Frames keep the memory of before. */
+    /**
+     * Copies the unread bytes into a new buffer with twice the needed size, since much may arrive while delivery is
+     * paused. Delivered frames keep the old buffer.
+     */
     private ByteBuf moved(ByteBuf before, int more) {
         ByteBuf larger = memory.directBuffer(2 * (before.readableBytes() + more));
         larger.writeBytes(before);
@@ -216,7 +219,7 @@ public final class FrameReader {
         return larger;
     }
 
-    /** Gives all memory back; what still comes is dropped. */
+    /** Releases all buffers. Later input is dropped. */
     public void close() {
         refused = true;
         allocator.readElsewhere();

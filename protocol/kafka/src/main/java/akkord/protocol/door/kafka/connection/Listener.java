@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /** Accepts connections on the ports of a door, limits and watches them all together, and ends them in an orderly way. */
 public final class Listener {
 
-    /** What the client id begins with of a node that follows another: its connections are not limited. */
+    /** The client id prefix of followers, whose connections are exempt from the limits. */
     public static final String FOLLOWERS_CLIENT_ID = "akkord-replica-";
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
@@ -76,13 +76,17 @@ public final class Listener {
                 settings.eventLoops(), new DefaultThreadFactory("akkord-kafka", true), transport.handlers());
     }
 
-    /** Fails with {@link java.io.IOException} when the address cannot be had. */
+    /** Fails with {@link java.io.IOException} if the address cannot be bound. */
     public static CompletionStage<Listener> bind(
             ListenerSettings settings, Services services, Transport transport, InetSocketAddress address) {
         return bind(settings, services, transport, List.of(new ListenerPort(address, ListenerSecurity.OPEN)));
     }
 
-    /** All of them, or none. @param ports the inter-broker listener first */
+    /**
+     * Binds all ports or none.
+     *
+     * @param ports the inter-broker listener first
+     */
     public static CompletionStage<Listener> bind(
             ListenerSettings settings, Services services, Transport transport, List<ListenerPort> ports) {
         Listener listener = new Listener(settings, services, transport);

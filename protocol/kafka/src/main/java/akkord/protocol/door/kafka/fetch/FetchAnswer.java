@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Makes the answer of a fetch out of what was read; in a session only of what is news. */
+/** Builds a Fetch response from a round's reads. An incremental response has only the changed partitions. */
 final class FetchAnswer {
 
     private static final int LEADER_FROM = 12;
@@ -24,7 +24,7 @@ final class FetchAnswer {
         this.current = current;
     }
 
-    /** Takes over the slices of {@code round}, also when it throws. */
+    /** Takes ownership of {@code round}'s slices, even if it throws. */
     void send(FetchRound round) {
         FetchResponseData response;
         try {
@@ -59,7 +59,7 @@ final class FetchAnswer {
         return data.records() != null && data.records().sizeInBytes() > 0;
     }
 
-    /** Where the client should go instead (KIP-951). */
+    /** Adds a leader hint (KIP-951). */
     private void tellLeader(FetchResponseData response, FetchRound.Read read) {
         if (call.version() < LEADER_FROM) return;
         PartitionKey key = read.target().key();

@@ -12,11 +12,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one fetch request comes to, once its session is looked up.
+ * The result of looking up a fetch request's session.
  *
- * @param error of the session; then there are no targets
- * @param session null: whole, without a session
- * @param incremental only what changed is answered
+ * @param error the session error; unless NONE, there are no targets
+ * @param session null for a full fetch without a session
+ * @param incremental whether only changed partitions are returned
  */
 public record FetchPlan(Errors error, @Nullable FetchSession session, boolean incremental, List<FetchTarget> targets) {
 
@@ -53,12 +53,12 @@ public record FetchPlan(Errors error, @Nullable FetchSession session, boolean in
             return refused(Errors.INVALID_FETCH_SESSION_EPOCH);
         List<FetchTarget> targets = session.targets();
         if (!targets.isEmpty()) return new FetchPlan(Errors.NONE, session, true, targets);
-        // Everything was forgotten: the session ends, and the client hears it by the id 0.
+        // // No partitions are left: close the session, which the response signals by session id 0.
         sessions.close(session.id());
         return new FetchPlan(Errors.NONE, null, false, targets);
     }
 
-    /** The session of somebody else would tell which topics it reads. */
+    /** Finds only the principal's own session; another's would reveal the topics it reads. */
     private static Optional<FetchSession> own(FetchRequestData request, String principal, FetchSessions sessions) {
         return sessions.find(request.sessionId()).filter(session -> session.isOf(principal));
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The rows of the request table for readers, but for fetches: those of followers come by the same kind. */
+/** The request table's rows for consumers, except Fetch, whose row is shared with followers. */
 public final class FetchRequests {
 
     private FetchRequests() {}

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Reads all partitions of a fetch once, as they are now. The slices it opens belong to whoever takes the reads. */
+/** Reads all partitions of a fetch once, without waiting. The caller that takes the reads owns the open slices. */
 public final class FetchRound {
 
     private static final long UNKNOWN = -1;
@@ -29,7 +29,7 @@ public final class FetchRound {
     private long bytes;
     private boolean cutShort;
 
-    /** A partition has something to say that should not wait. */
+    /** Whether a partition has a result, such as an error, to return without waiting. */
     private boolean failed;
 
     /** One partition's part of the answer, and what it was read from. */
@@ -41,7 +41,7 @@ public final class FetchRound {
         this.terms = terms;
     }
 
-    /** Reads {@code targets} in this order until there are enough bytes; the rest is told its high watermark. */
+    /** Reads {@code targets} in order up to the byte limit; the remaining ones get only their offsets. */
     FetchRound run(List<FetchTarget> targets) {
         try {
             targets.forEach(target -> reads.add(read(target)));
@@ -60,12 +60,15 @@ public final class FetchRound {
         return bytes;
     }
 
-    /** Whether it is worth an answer now: waiting adds nothing to what ends at a limit, and the reader is behind there. */
+    /**
+     * Whether to respond now: there are enough bytes, an error, or a read that hit a limit, to which waiting would add
+     * nothing.
+     */
     boolean isEnough() {
         return bytes >= terms.bytesMin() || cutShort || failed;
     }
 
-    /** Closes what was opened; the reads are not to be used any more. */
+    /** Closes the slices. The reads must not be used afterwards. */
     void discard() {
         for (Read read : reads) close(read.data());
     }
@@ -102,7 +105,9 @@ public final class FetchRound {
         else refuse(data, Errors.KAFKA_STORAGE_ERROR);
     }
 
-    /** Readers of committed records are sent those of aborted transactions, too, and told which these are. */
+    /**
+     * Reads a slice. For read_committed it also lists the aborted transactions, whose records the client filters out.
+     */
     private LogSlice slice(Leaders.Found.Leader leader, long offset, int atMost, PartitionData data)
             throws IOException {
         long end = terms.readableEnd(leader.view());
@@ -132,7 +137,10 @@ public final class FetchRound {
         bytes += slice.length();
     }
 
-    /** Whether the fetcher's last epoch ended before its offset here: then it is told where to cut (KIP-595). */
+    /**
+     * Whether the fetcher's last epoch ended before its fetch offset. If so, the response says where to truncate
+     * (KIP-595).
+     */
     private boolean diverges(Leaders.Found.Leader leader, FetchPartition wanted, PartitionData data) {
         if (wanted.lastFetchedEpoch() < 0) return false;
         LogReader.EpochEnd end = OffsetForLeaderEpochHandler.end(leader, wanted.lastFetchedEpoch());

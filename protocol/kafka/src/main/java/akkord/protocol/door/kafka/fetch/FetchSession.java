@@ -12,9 +12,9 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 
 /**
- * What a client fetches again and again (KIP-227): it sends only what changes, and is sent only what changed.
- * Partitions that gave records go to the end, so that all have their turn. Guarded by itself: nothing forbids
- * a client to use one session on two connections.
+ * An incremental fetch session (KIP-227): requests and responses list only changed partitions. A partition that
+ * returned records moves to the end, for fairness. Synchronized, because a client may use one session on two
+ * connections.
  */
 final class FetchSession {
 
@@ -54,7 +54,7 @@ final class FetchSession {
         return lastUsedNanos;
     }
 
-    /** Takes the changes of the request with {@code epoch}; false, and nothing changed, if that is not the next one. */
+    /** Applies the request with {@code epoch}. Returns false and changes nothing if that is not the next epoch. */
     synchronized boolean advance(int epoch, FetchRequestData request, long nowNanos) {
         if (epoch != nextEpoch) return false;
         nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
@@ -78,7 +78,7 @@ final class FetchSession {
         return new ArrayList<>(targets.values());
     }
 
-    /** {@code target} gave records: others come first next time. */
+    /** Moves a partition that returned records to the end of the read order. */
     synchronized void toTheEnd(FetchTarget target) {
         if (targets.remove(target.key(), target)) targets.put(target.key(), target);
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The fetch sessions of a node, at most so many. When there is no room, the one that nobody has used for
- * longest makes way, if that was a while; without such a one the client gets no session and sends whole fetches.
+ * A node's fetch sessions, limited in number. When full, evicts the least recently used session if it has been idle for
+ * two minutes; otherwise the client gets no session and sends full fetches.
  */
 final class FetchSessions {
 
@@ -50,7 +50,7 @@ final class FetchSessions {
         return unused.isPresent();
     }
 
-    /** Random, so that a client of the node's former life does not hit another's session. */
+    /** Random, so that an id from before a restart does not match another client's session. */
     private int freeId() {
         while (true) {
             int id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);

@@ -4,7 +4,7 @@ import akkord.protocol.door.kafka.handler.PartitionKey;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
-/** One partition of a fetch: where to read from, and, in a session, what the client was last told. */
+/** One partition of a fetch: its fetch position and, in a session, the offsets last sent to the client. */
 final class FetchTarget {
 
     private final PartitionKey key;
@@ -24,12 +24,12 @@ final class FetchTarget {
         return wanted;
     }
 
-    /** The client has moved on in this partition. */
+    /** Replaces the fetch position. */
     void update(FetchPartition newer) {
         wanted = newer;
     }
 
-    /** Whether an incremental answer must hold {@code data}; remembers it as told if so. */
+    /** Whether an incremental response must include {@code data}. Records it as sent. */
     boolean isNews(PartitionData data) {
         return sent.isNews(data);
     }

@@ -7,11 +7,11 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 
 /**
- * What a fetch asks of all its partitions together.
+ * The limits of a fetch, over all its partitions.
  *
  * @param waitMillisMax how long it may wait for {@code bytesMin}
- * @param bytesMax of all records; one larger batch still goes out
- * @param isolation 1: only below the last stable offset
+ * @param bytesMax for all records; a single larger batch is still returned
+ * @param isolation 1 for read_committed: only below the last stable offset
  */
 public record FetchTerms(long waitMillisMax, long bytesMin, long bytesMax, byte isolation) {
 
@@ -22,13 +22,13 @@ public record FetchTerms(long waitMillisMax, long bytesMin, long bytesMax, byte 
         return of(request.maxWaitMs(), request.minBytes(), request.maxBytes(), nodeBytesMax, request.isolationLevel());
     }
 
-    /** As a client has put it: nothing is negative here, and nobody waits for more than is given. */
+    /** Clamps the client's values: none is negative, and the minimum bytes do not exceed the maximum. */
     public static FetchTerms of(int waitMillisMax, int bytesMin, int bytesMax, int nodeBytesMax, byte isolation) {
         long most = Math.min(Math.max(0, bytesMax), nodeBytesMax);
         return new FetchTerms(Math.max(0, waitMillisMax), Math.min(Math.max(0, bytesMin), most), most, isolation);
     }
 
-    /** Whether only what is committed is read. */
+    /** Whether the isolation level is read_committed. */
     public boolean isCommitted() {
         return isolation == READ_COMMITTED;
     }
@@ -38,7 +38,7 @@ public record FetchTerms(long waitMillisMax, long bytesMin, long bytesMax, byte 
         return isCommitted() ? view.lastStableOffset() : view.highWatermark();
     }
 
-    /** {@code fetch} waits for what a reader on these terms may see. */
+    /** Registers {@code fetch} to wait for records that are visible at this isolation level. */
     public void await(PendingFetch fetch, Leaders.Found.Leader leader) {
         if (isCommitted()) fetch.awaitCommitted(leader.partition(), leader.view());
         else fetch.awaitRecords(leader.partition(), leader.view());

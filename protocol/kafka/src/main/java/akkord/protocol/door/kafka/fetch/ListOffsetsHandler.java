@@ -20,7 +20,10 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicR
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Finds offsets by time, or by what they mean: the earliest, the latest, that of the largest timestamp. */
+/**
+ * Handles ListOffsets: finds the offset for a timestamp, the earliest or latest offset, or that of the largest
+ * timestamp.
+ */
 final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData> {
 
     private static final byte READ_COMMITTED = 1;
@@ -82,7 +85,7 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData>
                 leader.ask(() -> answer(leader, wanted.timestamp(), isolation == READ_COMMITTED, slot));
         if (!(known instanceof LogAnswer.Given<Boolean> given)) slot.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
         else if (!given.value()) slot.setErrorCode(notAvailable(version).code());
-        // Older versions have no place for it, and the message refuses to be written.
+        // // Older versions lack the field, and serialization fails unless it has its default.
         if (version < EPOCH_FROM) slot.setLeaderEpoch(Leaders.ANY_EPOCH);
     }
 
@@ -100,8 +103,8 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData>
     }
 
     /**
-     * False where the end of what is committed decides and a new leader does not know it yet: what it has heard may be
-     * less than its predecessor has told, and an end must not go back.
+     * Returns false if the result depends on the high watermark and a new leader does not know it yet. Its own may be
+     * lower than the one the previous leader reported, and the end offset must not go backwards.
      */
     private static boolean answer(
             Leaders.Found.Leader leader, long timestamp, boolean committed, ListOffsetsPartitionResponse slot)
@@ -120,13 +123,16 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData>
         } else if (timestamp >= 0) {
             return put(leader.log().firstAtOrAfter(timestamp, end), slot) || endKnown;
         } else {
-            // Nothing lies on a remote tier.
+            // // There is no remote tier.
             slot.setOffset(NONE).setTimestamp(NONE);
         }
         return true;
     }
 
-    /** In which the first record was written, or will be: who commits it must find it again in later epochs. */
+    /**
+     * The leader epoch of the first record, or the current one for an empty log. A consumer that commits it must be
+     * able to validate it in later epochs.
+     */
     private static int epochOfFirst(Leaders.Found.Leader leader) {
         PartitionView view = leader.view();
         boolean isEmpty = view.logStartOffset() == view.logEndOffset();

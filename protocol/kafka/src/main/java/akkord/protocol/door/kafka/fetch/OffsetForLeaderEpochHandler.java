@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 
-/** Says where a leader's epoch ended, by which a client or follower sees whether its log was cut (KIP-101, KIP-320). */
+/** Returns the end offset of a leader epoch, by which clients and followers detect truncation (KIP-101, KIP-320). */
 final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetForLeaderEpochRequestData> {
 
     private final Leaders leaders;
@@ -50,9 +50,9 @@ final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetForLeade
     }
 
     /**
-     * As Kafka's {@code LeaderEpochFileCache.endOffsetFor}. The leader's own epoch goes on up to the end of its log, also
-     * before its first record. One that is older than all that the log knows of has ended where it begins now, and one whose
-     * end was compacted away at the next batch: who has read all of that epoch goes on there, and has missed nothing.
+     * Like Kafka's {@code LeaderEpochFileCache.endOffsetFor}. The current epoch ends at the log end offset, even before
+     * its first record. An epoch older than all in the log ends at the log start offset. An epoch whose tail was
+     * compacted away ends at the next batch, where a consumer of that epoch continues without missing anything.
      */
     static LogReader.EpochEnd end(Leaders.Found.Leader leader, int epoch) {
         PartitionView view = leader.view();
@@ -64,7 +64,9 @@ final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetForLeade
         return new LogReader.EpochEnd(end.leaderEpoch(), Math.max(end.endOffset(), nextBatch(leader, end.endOffset())));
     }
 
-    /** A log that was copied after it had been compacted knows only which batches there are. */
+    /**
+     * The base offset of the next batch. A log copied after compaction knows epochs only from its remaining batches.
+     */
     private static long nextBatch(Leaders.Found.Leader leader, long offset) {
         LogAnswer<Long> next = leader.ask(() -> {
             try (LogSlice slice = leader.log().read(offset, leader.view().logEndOffset(), 0, true)) {

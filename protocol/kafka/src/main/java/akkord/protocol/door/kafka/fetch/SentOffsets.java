@@ -3,7 +3,7 @@ package akkord.protocol.door.kafka.fetch;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What one who fetches was last told of a partition in a session, so that it need not be told again. */
+/** The offsets last sent for a partition of a fetch session, so that unchanged partitions can be omitted. */
 public final class SentOffsets {
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -12,7 +12,7 @@ public final class SentOffsets {
     private long logStart = NEVER;
     private boolean withRecords;
 
-    /** Whether an answer must hold {@code data}; remembers it as told if so. */
+    /** Whether an incremental response must include {@code data}. Records it as sent. */
     public boolean isNews(PartitionData data) {
         boolean failed = data.errorCode() != Errors.NONE.code();
         withRecords = data.records() != null && data.records().sizeInBytes() > 0;
@@ -27,8 +27,8 @@ public final class SentOffsets {
     }
 
     /**
-     * The follower has moved. If that came from it before the last answer got there, it has dropped what that said:
-     * records it asks for again, what was told without any would never be told again.
+     * Called when the follower lists the partition again. If that request crossed the last response, the follower has
+     * dropped the response. It requests records again by itself, but offsets sent without records must be resent.
      */
     public void followerMoved() {
         if (withRecords) return;

@@ -31,7 +31,7 @@ final class WaitingFetch {
         this.wait = new FetchWait(call::execute, call::after, TimeUnit.MILLISECONDS.toNanos(terms.waitMillisMax()));
     }
 
-    /** Event loop. Takes over {@code first}, which found too little. */
+    /** Takes ownership of {@code first}, the round that found too few bytes. Event loop only. */
     static void begin(
             Call call,
             FetchAnswer answer,

@@ -1,6 +1,6 @@
 /**
- * Reading records, and finding offsets: sessions, what an answer holds, and waiting for more.
- * {@link FetchRequests} has the rows of the request table.
+ * Fetch, ListOffsets and OffsetForLeaderEpoch, with fetch sessions and waiting fetches. {@link FetchRequests} has the
+ * rows of the request table.
  */
 @NullMarked
 package akkord.protocol.door.kafka.fetch;

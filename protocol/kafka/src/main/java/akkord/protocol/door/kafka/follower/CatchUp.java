@@ -5,9 +5,12 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.quota.TokenBucket;
 
-/** One follower of one partition while it is not in sync: when it is sent records next, and how many. Event loop of its session. */
+/**
+ * Throttles one out-of-sync follower of one partition: decides when it gets records next, and how many bytes. Runs on
+ * its session's event loop.
+ */
 final class CatchUp {
-    /** Of what was written meanwhile, so much may be saved up and sent without a wait. */
+    /** The most credit that log growth can add to the bucket. */
     private static final long SAVED_BYTES_MAX = 16 << 20;
 
     private final LeaderThrottle throttle;
@@ -26,7 +29,7 @@ final class CatchUp {
         this.notBeforeNanos = nowNanos;
     }
 
-    /** How many bytes may be sent now; 0: none before {@link #waitNanos} is over. */
+    /** The bytes that may be sent now; 0 until {@link #waitNanos} has passed. */
     int allowance(
             MetadataImage image,
             PartitionImage partition,
@@ -37,7 +40,8 @@ final class CatchUp {
         underQuota = rates.quota().throttles(leader.view().partition(), follower);
         balancing = partition.balancing() && partition.addingReplicas().contains(follower);
         notBeforeNanos = nowNanos;
-        // it has all there was a moment ago: with a wait before each fetch it would never reach the high watermark
+        // // The follower has reached the previous log end. If throttled further, it would never reach the high
+        // watermark.
         if (fetchOffset >= Math.min(endWhenLastSent, leader.view().logEndOffset())) return Integer.MAX_VALUE;
         int bytes = Integer.MAX_VALUE;
         if (underQuota) bytes = portion(throttle.bucket(), rates.quota().bytesPerSecond(), nowNanos);
@@ -49,7 +53,10 @@ final class CatchUp {
         return bytes;
     }
 
-    /** The rate is that at which the lag shrinks: a partition that is written faster than that is moved all the same. */
+    /**
+     * Credits the log's growth to the bucket. The rate then limits how fast the lag shrinks, so a partition that is
+     * written faster than the rate still finishes moving.
+     */
     private long grantGrowth(long logBytesNow) {
         long written = Math.max(0, logBytesNow - logBytes);
         logBytes = logBytesNow;
@@ -63,12 +70,12 @@ final class CatchUp {
         return waitNanos > 0 ? 0 : TokenBucket.portion(bytesPerSecond);
     }
 
-    /** 0 or less: it does not wait. */
+    /** The remaining throttle time; 0 or less if none. */
     long waitNanos(long nowNanos) {
         return notBeforeNanos - nowNanos;
     }
 
-    /** Returns whether a throttle has counted them. */
+    /** Charges the bytes to the throttles that apply. Returns whether any did. */
     boolean sent(long bytes, long logEndOffset) {
         if (bytes == 0) return false;
         endWhenLastSent = logEndOffset;

@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fast this node's leaders send to followers that are not in sync. Kafka's throttle is one bucket for the node. Each copy of the
- * balancer has a share of the rate of the busier of its two nodes, which every leader reads from the image: so what a node receives
- * from all leaders is bounded, too. Any thread.
+ * Limits how fast this node's leaders send to out-of-sync followers. Kafka's throttle is one bucket for the node. Each
+ * of the balancer's copies gets a share of the rate of the busier of its two nodes. All leaders compute the shares from
+ * the metadata, so a node's total inbound rate is limited too. Thread-safe.
  */
 final class LeaderThrottle {
     private final FetchContext context;
@@ -22,10 +22,10 @@ final class LeaderThrottle {
     private volatile @Nullable Rates rates;
 
     /**
-     * As of one image.
+     * The rates for one metadata image.
      *
-     * @param sending copies of the balancer from this node
-     * @param receiving the same to each node, from any
+     * @param sending the number of balancer copies from this node
+     * @param receiving the number of balancer copies to each node, from any node
      */
     record Rates(ReplicationQuota quota, BalanceSettings balance, int sending, Map<Integer, Integer> receiving) {
         long ofCopyTo(int follower) {
@@ -38,7 +38,7 @@ final class LeaderThrottle {
         this.context = context;
     }
 
-    /** Of {@code leader.replication.throttled.rate}. */
+    /** The bucket for {@code leader.replication.throttled.rate}. */
     TokenBucket bucket() {
         return bucket;
     }

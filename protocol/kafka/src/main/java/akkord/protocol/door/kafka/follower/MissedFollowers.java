@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the idle followers of a session that are not in sync, though they have everything. Their leaders have forgotten them when the
- * controller said that their node was away, and hear nothing of them that would tell otherwise. Event loop of the session.
+ * Finds a session's idle followers that are caught up but not in the in-sync replicas. Their leaders dropped them when
+ * the controller reported their node as down, and an idle follower sends nothing that would bring it back. Runs on the
+ * session's event loop.
  */
 final class MissedFollowers {
 
@@ -21,20 +22,20 @@ final class MissedFollowers {
 
     private final int node;
     private long lookedNanos = System.nanoTime();
-    /** In which none was missing. */
+    /** The last image in which no follower was missing. */
     private @Nullable MetadataImage complete;
 
-    /** @param node whose followers they are */
+    /** @param node the followers' node */
     MissedFollowers(int node) {
         this.node = node;
     }
 
-    /** Costs something only after the metadata have changed, and as long as one is missing. */
-    @SuppressWarnings("ReferenceEquality") // an image that was looked at, not an equal one
+    /** Scans only after a metadata change, and then for as long as a follower is missing. */
+    @SuppressWarnings("ReferenceEquality") // // the same image instance, not an equal one
     List<ReplicaTarget> find(Collection<ReplicaTarget> all, MetadataImage image, long nowNanos) {
         if (image == complete || nowNanos - lookedNanos < INTERVAL_NANOS) return List.of();
         lookedNanos = nowNanos;
-        // the controller would refuse them again
+        // // The controller would not add a node that is not up to the in-sync replicas.
         NodeImage follower = image.nodes().get(node);
         if (follower == null || follower.status() != NodeStatus.UP) return List.of();
         List<ReplicaTarget> missed = all.stream()

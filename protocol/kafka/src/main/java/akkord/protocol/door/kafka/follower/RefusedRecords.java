@@ -11,15 +11,19 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a follower was given and asks for again. It takes no batch whose checksum is wrong: so the leader looks whether its disk is to
- * blame. Nobody looks at what is sent otherwise. What else a follower refuses may be the same on every replica, and copying would not
- * help.
+ * Checks records that a follower requests a second time. Followers reject batches with a wrong checksum, so the leader
+ * checks whether its own copy is corrupt; it does not otherwise verify what it sends. Other reasons for rejection may
+ * apply to every replica, so copying from another would not help.
  */
 final class RefusedRecords {
 
     private RefusedRecords() {}
 
-    /** The first batch that is not what was written; null if all are. @param wanted it may begin with deleted records, below */
+    /**
+     * The first corrupt batch, or null.
+     *
+     * @param wanted the fetch offset; the first batch may begin below it, with deleted records
+     */
     static @Nullable ReportBadBatch damage(LogSlice slice, long wanted) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(slice.length());
         slice.copyTo(bytes);

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One fetch of a follower's node: reads what is due and answers, or waits until something has grown. Event loop of
- * its connection.
+ * One fetch of a follower node: reads the due partitions and responds, or waits until a log grows. Runs on its
+ * connection's event loop.
  */
 final class ReplicaFetch {
 
@@ -29,7 +29,7 @@ final class ReplicaFetch {
     private @Nullable Future<?> deadline;
     private boolean hurried;
 
-    /** @param rounds each reads what is due then */
+    /** @param rounds creates a round, which reads the partitions due at that time */
     ReplicaFetch(Call call, ReplicaSession session, FetchTerms terms, Supplier<ReplicaFetchRound> rounds) {
         this.call = call;
         this.session = session;
@@ -70,10 +70,10 @@ final class ReplicaFetch {
     }
 
     /**
-     * Its time is over, another fetch has come, or the follower is gone: it is answered with what there is. Now, also
-     * when something has grown already and {@link #readAgain} is on its way: by then the other fetch would have been
-     * looked at, and this answer could hold what only that one has asked for. The follower drops such a thing, and the
-     * session would take it for told.
+     * Responds with what is available, because the wait timed out, another fetch arrived or the follower is gone. Does
+     * so synchronously, even if {@link #readAgain} is already scheduled. By then the next fetch would have been applied
+     * to the session, and this response could contain data that only that one requested. The follower would drop it,
+     * while the session would count it as sent.
      */
     private void hurry() {
         hurried = true;
@@ -89,7 +89,7 @@ final class ReplicaFetch {
         else call.execute(this::readAgain);
     }
 
-    /** Once for each time it has waited. */
+    /** Runs once for each wait. */
     private void readAgain() {
         PendingFetch grown = growth;
         if (grown == null) return;

@@ -14,20 +14,20 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The fetches of other nodes' replicas, which are followers here. A node has one connection and one session for all
- * of them; at most one of its fetches waits, and the next one hurries it. Consumers' fetches go on to who answers them.
+ * Handles follower fetches and passes consumer fetches on to their handler. A follower node uses one connection and one
+ * session for all its replicas. At most one of its fetches waits; the next one ends that wait.
  */
 public final class ReplicaFetchHandler implements RequestHandler<FetchRequestData> {
 
     private static final int REPLICA_STATE_FROM = 15;
 
-    /** Sessions of followers that may exist at a time, old ones of broken connections among them. */
+    /** The limit on follower sessions, including stale ones of broken connections. */
     private static final int SESSIONS_MAX = 1000;
 
     private static final int NO_SESSION = 0;
     private static final int EPOCH_NEW = 0;
 
-    /** How often within replica.lag.time.max.ms. */
+    /** How often idle followers are reported to their leaders within replica.lag.time.max.ms. */
     private static final int IDLE_TOLD_PER_LAG = 4;
 
     private final FetchContext context;
@@ -46,7 +46,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
                 TimeUnit.MILLISECONDS.toNanos(context.settings().number("replica.lag.time.max.ms") / IDLE_TOLD_PER_LAG);
     }
 
-    /** Of the request table. */
+    /** The request table's row for Fetch. */
     public RequestRow row() {
         return new RequestRow(ApiKeys.FETCH, 4, 18, RequestRow.Where.EVENT_LOOP, this);
     }
@@ -70,7 +70,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
         else goOn(call, request);
     }
 
-    /** The first fetch of a session is answered at once: only then the follower knows what to call it. */
+    /** Answers a session's first fetch without waiting, because the follower needs the session id from the response. */
     private void begin(Call call, FetchRequestData request) {
         if (request.sessionId() != NO_SESSION) sessions.close(request.sessionId());
         int node = node(call, request);
@@ -92,7 +92,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
             refuse(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
             return;
         }
-        // Before this one is looked at: an answer tells of nothing that a later request asks for.
+        // // End the waiting fetch first, so that its response contains nothing that only this request asks for.
         call.hurryEarlier();
         if (!session.advance(request, System.nanoTime())) {
             refuse(call, Errors.INVALID_FETCH_SESSION_EPOCH);

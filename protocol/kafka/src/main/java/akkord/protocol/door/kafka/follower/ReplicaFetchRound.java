@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads for a follower what is due of its session, up to the end of the log. The leaders hear first how far the
- * follower has come. The slices it opens belong to whoever takes the reads.
+ * Reads the due partitions of a follower's session, up to the log end, after reporting the follower's positions to the
+ * leaders. The caller that takes the reads owns the open slices.
  */
 final class ReplicaFetchRound {
 
@@ -64,7 +64,7 @@ final class ReplicaFetchRound {
         this.terms = terms;
     }
 
-    /** Those that do not fit stay due, and come first next time. */
+    /** Partitions that do not fit stay due and come first in the next round. */
     ReplicaFetchRound run() {
         for (ReplicaTarget target : session.due()) {
             if (bytes >= terms.bytesMax() && bytes > 0 && !target.isMoved()) continue;
@@ -78,13 +78,13 @@ final class ReplicaFetchRound {
         return this;
     }
 
-    /** It stays due. */
+    /** Skips a throttled partition, which stays due. */
     private void holdBack(ReplicaTarget target) {
         session.again(target);
         throttledNanos = Math.min(throttledNanos, target.throttledNanos());
     }
 
-    /** When a throttle may let go what it has held back; {@link Long#MAX_VALUE}: nothing was. */
+    /** The time until the first throttled partition may be read; {@link Long#MAX_VALUE} if none was throttled. */
     long throttledNanos() {
         return throttledNanos;
     }
@@ -97,7 +97,7 @@ final class ReplicaFetchRound {
         return bytes;
     }
 
-    /** Whether a partition has something to say that should not wait. */
+    /** Whether a partition has a result that must be sent without waiting. */
     boolean isUrgent() {
         return urgent;
     }
@@ -106,13 +106,13 @@ final class ReplicaFetchRound {
         for (Read read : reads) FetchRound.close(read.data());
     }
 
-    /** What was read is due again. */
+    /** Discards the reads and marks their partitions as due again. */
     void putBack() {
         discard();
         for (Read read : reads) if (!read.target().isWatched()) session.again(read.target());
     }
 
-    /** What was put back was not enough: {@code fetch} is complete when some of it has grown. */
+    /** Completes {@code fetch} when a partition that returned too few bytes grows. */
     void awaitMoreThan(PendingFetch fetch) {
         for (Leaders.Found.Leader leader : read) {
             PartitionView seen = leader.view();
@@ -120,7 +120,7 @@ final class ReplicaFetchRound {
         }
     }
 
-    /** Adds how far what the follower has already is committed by now, where that is news. */
+    /** Adds the current high watermark of partitions in which the follower has uncommitted records. */
     void addCommitted() {
         Set<ReplicaTarget> readNow = new HashSet<>();
         for (Read read : reads) readNow.add(read.target());
@@ -137,7 +137,7 @@ final class ReplicaFetchRound {
         }
     }
 
-    /** Says for idle followers that they are where they were. */
+    /** Reports the unchanged positions of idle followers to their leaders. */
     void tellOfIdle(List<ReplicaTarget> idle) {
         for (ReplicaTarget target : idle) {
             if (!(find(target) instanceof Leaders.Found.Leader leader)) continue;
@@ -179,7 +179,7 @@ final class ReplicaFetchRound {
         if (agreement instanceof FollowerAgreement.Diverging diverging) diverge(data, diverging.leaders());
         if (!agreed) return data;
         if (moved) tell(leader, target.wanted());
-        // whoever had them deleted waits for this follower, which may have nothing else to hear of for days
+        // // DeleteRecords waits for this follower, and an idle partition may have no other reason to respond.
         if (target.lacksLogStart(leader.view().logStartOffset())) urgent = true;
         if (target.lacksCompaction(leader.partition().compaction())) urgent = true;
         if (!partition.inSyncReplicas().contains(session.node()))
@@ -203,7 +203,7 @@ final class ReplicaFetchRound {
         }
         long before = bytes;
         PartitionData answer = withRecords(leader, target, data, allowance);
-        // put back, it would be counted twice
+        // // Respond now: if the read were put back, the throttle would count its bytes twice.
         if (catchUp.sent(bytes - before, leader.view().logEndOffset())) urgent = true;
         return answer;
     }
@@ -212,7 +212,7 @@ final class ReplicaFetchRound {
             Leaders.Found.Leader leader, ReplicaTarget target, PartitionData data, int bytesMax) {
         LogAnswer<LogSlice> answer = slice(leader, target.wanted(), bytesMax);
         if (answer instanceof LogAnswer.Given<LogSlice> given) take(given.value(), leader, target, data);
-        // It was in range a moment ago: the next fetch sees what has become of the log.
+        // // The offset was in range a moment ago; the next fetch checks the changed log.
         else if (answer instanceof LogAnswer.OutOfRange) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
         else fail(data, Errors.KAFKA_STORAGE_ERROR);
         return data;
@@ -229,8 +229,9 @@ final class ReplicaFetchRound {
     }
 
     /**
-     * A replica that leads no more may have cut its log between our look at its view and at its epochs; what that
-     * looks like must not make a follower cut its own. It says that it leads no more before it cuts.
+     * A former leader may have truncated its log between the reads of its view and of its epochs, and that must not
+     * make a follower truncate. A replica publishes its new role before it truncates, so checking the view again is
+     * enough.
      */
     private static boolean stillLeads(Leaders.Found.Leader leader) {
         PartitionView now = leader.partition().view();
@@ -243,7 +244,10 @@ final class ReplicaFetchRound {
         data.divergingEpoch().setEpoch(leaders.leaderEpoch()).setEndOffset(leaders.endOffset());
     }
 
-    /** A node that was not assigned a replica, or a former life of one that was, is not in a position to confirm anything. */
+    /**
+     * Whether the node has a replica of the partition and the session has its current node epoch. Only then does its
+     * position count.
+     */
     private boolean isReplica(MetadataImage image, PartitionImage partition) {
         NodeImage follower = image.nodes().get(session.node());
         return follower != null
@@ -269,7 +273,7 @@ final class ReplicaFetchRound {
                         CompactionTag.read(wanted)));
     }
 
-    /** An empty slice: there is nothing yet, or no room for it in this answer. */
+    /** Adds the slice to the response. An empty slice means no new records, or no room in this response. */
     private void take(LogSlice slice, Leaders.Found.Leader leader, ReplicaTarget target, PartitionData data) {
         PartitionView view = leader.view();
         if (slice.isCutShort()) urgent = true;
@@ -290,7 +294,10 @@ final class ReplicaFetchRound {
             session.uncommitted().add(target);
     }
 
-    /** It is sent all the same: the next leader gives the follower what is whole. */
+    /**
+     * Reports a corrupt batch to the partition. The slice is sent anyway; the next leader gives the follower an intact
+     * copy.
+     */
     private static void lookForDamage(LogSlice slice, long wanted, Leaders.Found.Leader leader) {
         try {
             ReportBadBatch damaged = RefusedRecords.damage(slice, wanted);

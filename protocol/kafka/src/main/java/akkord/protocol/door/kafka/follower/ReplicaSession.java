@@ -21,10 +21,10 @@ import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one follower's node fetches of the partitions led here (KIP-227). Where a client's session is read whole at
- * each fetch, this one costs only what happens: a partition is read when the follower names it, which it does
- * whenever it has moved, and then once it has grown; until then its actor keeps a watch, however many fetches come and
- * go meanwhile. Belongs to the event loop of its connection; only {@link #grew} may be called by any thread.
+ * A follower node's fetch session for the partitions led here (KIP-227). Unlike a client's session, it is not read in
+ * full on each fetch. A partition is read when the follower lists it, which it does whenever its position changes, and
+ * again when the log grows. Until then the partition's actor holds a watch that outlives single fetches. Confined to
+ * its connection's event loop, except for {@link #grew}.
  */
 final class ReplicaSession {
 
@@ -38,10 +38,10 @@ final class ReplicaSession {
     private final Map<PartitionKey, ReplicaTarget> targets = new LinkedHashMap<>();
     private final Queue<ReplicaTarget> grown = new ConcurrentLinkedQueue<>();
 
-    /** To be read, in turn. */
+    /** The partitions to read, in order. */
     private final Set<ReplicaTarget> due = new LinkedHashSet<>();
 
-    /** The follower has records there that were not committed when it was last told how far it may believe. */
+    /** The partitions in which the follower has records above the high watermark last sent to it. */
     private final Set<ReplicaTarget> uncommitted = new LinkedHashSet<>();
 
     private volatile @Nullable PendingFetch waiting;
@@ -50,7 +50,7 @@ final class ReplicaSession {
     private long idleToldNanos = System.nanoTime();
     private int nextEpoch = 1;
 
-    /** @param nodeEpoch of the follower's node when the session began: it ends with that node's life */
+    /** @param nodeEpoch the follower node's epoch when the session began; the session is valid only for that epoch */
     ReplicaSession(int id, int node, long nodeEpoch, EventExecutor loop) {
         this.id = id;
         this.node = node;
@@ -75,18 +75,18 @@ final class ReplicaSession {
         return lastUsedNanos;
     }
 
-    /** Another connection, if it is another thread's, cannot go on with it. */
+    /** Whether the session belongs to this event loop. A connection on another loop cannot use it. */
     boolean isOf(EventExecutor other) {
         return loop.equals(other);
     }
 
-    /** Takes the first request. */
+    /** Applies the first request. */
     void begin(FetchRequestData request, long nowNanos) {
         lastUsedNanos = nowNanos;
         take(request);
     }
 
-    /** Takes one that follows; false, and nothing changed, if its epoch is not the next one. */
+    /** Applies a later request. Returns false and changes nothing if its epoch is not the next one. */
     boolean advance(FetchRequestData request, long nowNanos) {
         if (request.sessionEpoch() != nextEpoch) return false;
         nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
@@ -123,7 +123,7 @@ final class ReplicaSession {
         uncommitted.remove(target);
     }
 
-    /** What is to be read now; whoever reads one of them takes it out. */
+    /** The partitions to read now. The caller removes each one that it reads with {@link #taken}. */
     List<ReplicaTarget> due() {
         for (ReplicaTarget target = grown.poll(); target != null; target = grown.poll())
             if (targets.get(target.key()) == target) due.add(target);
@@ -134,14 +134,14 @@ final class ReplicaSession {
         due.remove(target);
     }
 
-    /** Its turn comes again without anything having happened. */
+    /** Marks the partition as due again. */
     void again(ReplicaTarget target) {
         due.add(target);
     }
 
     /**
-     * Whether followers that have nothing new are to hear how far they may believe. Those that get records hear it
-     * with them; for the rest it is worth no answer of its own, and no look at every partition in every answer.
+     * Whether to send high watermarks for partitions without new records. They are not worth a response of their own,
+     * nor a scan of all partitions for every response. Partitions with records always carry theirs.
      */
     boolean isTimeToTellCommitted(long nowNanos) {
         if (nowNanos - committedToldNanos < COMMITTED_INTERVAL_NANOS) return false;
@@ -150,8 +150,8 @@ final class ReplicaSession {
     }
 
     /**
-     * Followers that are at the end of an idle log do not name it, so now and then it is said for them that they are
-     * still there: else they would look as if they had lagged since they last moved.
+     * Periodically returns the idle partitions, to be reported to their leaders. A follower at the end of an idle log
+     * does not list it in its fetches, and would otherwise seem to lag.
      *
      * @param intervalNanos well below the time after which a follower counts as lagging
      */
@@ -162,14 +162,14 @@ final class ReplicaSession {
         return targets.values().stream().filter(ReplicaTarget::isWatched).toList();
     }
 
-    /** Those of them that are to come in sync again, which is worth more words. */
+    /** The idle partitions whose follower should rejoin the in-sync replicas. They are reported more often. */
     List<ReplicaTarget> missed(MetadataImage image, long nowNanos) {
         return missed.find(targets.values(), image, nowNanos);
     }
 
     /**
-     * Each is due, or watched, or was just told something by which its follower moves on. One that was told and is not
-     * heard of for so long may have been told in vain: it is told once more.
+     * Marks unwatched partitions as due. Such a partition was just sent a response that should move its follower; if
+     * the follower stays silent this long, it may have dropped that response.
      */
     private void readWhatNobodyWatches() {
         for (ReplicaTarget target : targets.values()) if (!target.isWatched()) due.add(target);
@@ -186,7 +186,7 @@ final class ReplicaSession {
         if (fetch != null) fetch.complete();
     }
 
-    /** The next growth completes {@code fetch}; at once, if there was one since {@link #due}. */
+    /** Completes {@code fetch} when a watched log grows, or at once if one has grown since {@link #due}. */
     void await(PendingFetch fetch) {
         waiting = fetch;
         if (!grown.isEmpty()) fetch.complete();
@@ -196,7 +196,7 @@ final class ReplicaSession {
         if (fetch.equals(waiting)) waiting = null;
     }
 
-    /** The partitions forget it. Any thread. */
+    /** Closes the session and cancels its watches. Any thread. */
     void closeInItsLoop() {
         if (loop.inEventLoop()) close();
         else if (!loop.isShuttingDown()) loop.execute(this::close);

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of the followers that fetch from this node. Nodes are few, so there is always room: what is left over
- * of a connection that broke goes when its follower comes again, or after two minutes.
+ * The sessions of the followers that fetch from this node. Nodes are few, so the limit is not normally reached. A stale
+ * session is removed when its follower reconnects, or after two minutes.
  */
 final class ReplicaSessions {
 
@@ -52,7 +52,7 @@ final class ReplicaSessions {
         closeIf(session -> session.id() == id);
     }
 
-    /** Each ends in its own event loop. */
+    /** Each session is closed on its own event loop. */
     private void closeIf(Predicate<ReplicaSession> which) {
         List<ReplicaSession> gone;
         synchronized (this) {

@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
 
-/** One partition of a follower's session: where the follower is, what it was last told, and whether it waits. */
+/** One partition of a follower's session: the follower's position, the offsets last sent to it, and its watch. */
 final class ReplicaTarget {
 
     private final PartitionKey key;
@@ -37,7 +37,7 @@ final class ReplicaTarget {
         return wanted;
     }
 
-    /** The follower has named it again. */
+    /** Applies a position that the follower has listed in a request. */
     void update(FetchPartition newer) {
         wanted = newer;
         moved = true;
@@ -46,7 +46,7 @@ final class ReplicaTarget {
         if (!sentRecords) sentCompaction = CompactionProgress.NONE;
     }
 
-    /** Whether the follower has named it since this was last asked: its leader is to hear of that, once. */
+    /** Returns and clears the flag that the follower has listed this partition, so that the leader is notified once. */
     boolean takeMoved() {
         boolean since = moved;
         moved = false;
@@ -57,14 +57,14 @@ final class ReplicaTarget {
         return moved;
     }
 
-    /** Whether the follower does not know yet how far it may believe. */
+    /** Whether this high watermark has yet to be sent to the follower. */
     boolean isToldLessThan(long highWatermark) {
         return sent.lacks(highWatermark);
     }
 
     /**
-     * Whether the follower still holds what was deleted here, and was not told so: it deletes nothing before it hears
-     * of it, and would bring it all back as the next leader.
+     * Whether the follower still has deleted records and has yet to be sent this log start offset. Until then it keeps
+     * them, and would bring them back as the next leader.
      */
     boolean lacksLogStart(long logStart) {
         return wanted.logStartOffset() < logStart && sent.lacksLogStart(logStart);
@@ -75,7 +75,7 @@ final class ReplicaTarget {
         return !ofAll.equals(sentCompaction);
     }
 
-    /** Its partition tells {@code pending} when there is more. */
+    /** Stores the watch, which the partition completes when its log grows. */
     void watch(PendingFetch pending) {
         watch = pending;
     }
@@ -84,18 +84,18 @@ final class ReplicaTarget {
         return watch != null && !watch.isDone();
     }
 
-    /** The partition forgets whom to tell when it next looks. */
+    /** Cancels the watch. The partition drops it at its next check. */
     void unwatch() {
         if (watch != null) watch.complete();
         watch = null;
     }
 
-    /** Whether the follower has been given records from there and has not taken them. */
+    /** Whether the follower requests the offset from which it was last sent records, so has not appended them. */
     boolean asksAgain() {
         return wanted.fetchOffset() == givenFrom;
     }
 
-    /** Whether an answer must hold {@code data}; remembers it as told if so. */
+    /** Whether an incremental response must include {@code data}. Records it as sent. */
     boolean isNews(PartitionData data) {
         sentRecords = data.records() != null && data.records().sizeInBytes() > 0;
         if (sentRecords) givenFrom = wanted.fetchOffset();
@@ -105,7 +105,7 @@ final class ReplicaTarget {
         return sent.isNews(data) || compactionChanged;
     }
 
-    /** The follower is not in sync. */
+    /** The throttle state for an out-of-sync follower, created on first use. */
     CatchUp catchUp(LeaderThrottle throttle, int follower) {
         if (catchUp == null) catchUp = new CatchUp(throttle, follower, System.nanoTime());
         return catchUp;
@@ -115,7 +115,7 @@ final class ReplicaTarget {
         catchUp = null;
     }
 
-    /** For how long a throttle holds its records back; 0 or less: none does. */
+    /** The remaining throttle time; 0 or less if none. */
     long throttledNanos() {
         return catchUp == null ? 0 : catchUp.waitNanos(System.nanoTime());
     }

@@ -1,7 +1,4 @@
-/**
- * The fetches of other nodes, whose replicas follow the ones here.
- * {@link ReplicaFetchHandler} has the rows of the request table.
- */
+/** Serves the fetches of followers on other nodes. {@link ReplicaFetchHandler} has the row of the request table. */
 @NullMarked
 package akkord.protocol.door.kafka.follower;
 

@@ -14,15 +14,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whose heartbeats one connection has carried, so that coordinators are told when its client closes it. What that means
- * is for them to say: the member may be heard of on another connection by now. A proxy's connection may carry many: of
- * those beyond a bound nothing is remembered, and their sessions count. Event loop only.
+ * Tracks the group members whose heartbeats a connection has carried, and notifies their coordinators when the client
+ * closes it. The coordinator decides what follows, since the member may have moved to another connection. A proxy's
+ * connection may carry many members; those beyond the limit are not tracked and expire by session timeout. Event loop
+ * only.
  */
 public final class ConnectionMembers {
 
     static final int MEMBERS_MAX = 1_000;
 
-    /** Of a group's name and a member's id together; those of Kafka's clients have some hundred. */
+    /** Limits group name plus member id. With Kafka's clients they total about a hundred characters. */
     private static final int NAME_CHARS_MAX = 1_000;
 
     private static final AttributeKey<ConnectionMembers> OF_CONNECTION =
@@ -38,7 +39,7 @@ public final class ConnectionMembers {
         this.groups = groups;
     }
 
-    /** Of the call's connection. */
+    /** The tracker of the call's connection, created on first use. */
     public static ConnectionMembers on(Call call, GroupAccess groups) {
         Attribute<ConnectionMembers> attribute = call.ofConnection().attr(OF_CONNECTION);
         ConnectionMembers known = attribute.get();
@@ -49,13 +50,13 @@ public final class ConnectionMembers {
         return fresh;
     }
 
-    /** By a heartbeat that says whether the member is there or leaves. */
+    /** Tracks the member, or forgets it if the epoch means that it leaves. */
     public void heartbeat(String group, String member, int memberEpoch) {
         if (memberEpoch < ConsumerHeartbeat.JOINS) left(group, member);
         else heard(group, member);
     }
 
-    /** Most connections carry one member: it costs a comparison. */
+    /** Tracks the member. Costs one comparison in the usual case of one member per connection. */
     void heard(String group, String member) {
         if (last.member().equals(member) && last.group().equals(group)) return;
         if (group.length() + member.length() > NAME_CHARS_MAX) return;
@@ -63,7 +64,7 @@ public final class ConnectionMembers {
         if (heard.size() < MEMBERS_MAX) heard.add(last);
     }
 
-    /** Its connection may close now. */
+    /** Forgets a member that left its group. */
     void left(String group, String member) {
         heard.remove(new GroupMember(group, member));
         last = new GroupMember("", "");

@@ -23,7 +23,10 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Shows groups of the consumer protocol with what each member has, and is to have. Others are not found. */
+/**
+ * Describes consumer protocol groups with each member's current and target assignment. Other groups are reported as not
+ * found.
+ */
 final class ConsumerGroupDescribeHandler implements RequestHandler<ConsumerGroupDescribeRequestData> {
 
     private static final int MEMBER_TYPE_FROM = 1;
@@ -91,7 +94,7 @@ final class ConsumerGroupDescribeHandler implements RequestHandler<ConsumerGroup
         Assignment assignment = new Assignment();
         for (TopicIdPartitions each : assigned) {
             Optional<TopicImage> topic = image.topic(each.topic());
-            // one that is no more has no name to be shown by
+            // // Skip deleted topics: their names are unknown.
             topic.ifPresent(known -> assignment
                     .topicPartitions()
                     .add(new TopicPartitions()

@@ -19,10 +19,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicP
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A member by the consumer protocol (KIP-848) joins, is there, or leaves, and hears what it may read. */
+/** Handles ConsumerGroupHeartbeat (KIP-848): a member joins, stays alive or leaves, and receives its assignment. */
 final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGroupHeartbeatRequestData> {
 
-    /** Members choose their own ids from here on. */
+    /** The first version in which members generate their own ids. */
     private static final int OWN_ID_FROM = 1;
 
     private final GroupContext context;
@@ -63,7 +63,7 @@ final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGrou
                 .setErrorMessage(message));
     }
 
-    /** What no group could make sense of. */
+    /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(Call call, ConsumerGroupHeartbeatRequestData request) {
         boolean joins = request.memberEpoch() == ConsumerHeartbeat.JOINS;
         if (request.memberId().isEmpty() && !(joins && call.version() < OWN_ID_FROM)) return "a member must say its id";

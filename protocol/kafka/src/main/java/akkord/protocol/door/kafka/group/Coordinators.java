@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What the request kinds of groups have in common: names of groups, errors, and where a coordinator is. */
+/** Shared by the group handlers: validates group names, maps errors and locates coordinators. */
 public final class Coordinators {
 
     static final String PROTOCOLS = "group.coordinator.rebalance.protocols";
@@ -28,14 +28,14 @@ public final class Coordinators {
         this.context = context;
     }
 
-    /** The node on which the group's coordinator runs; fails where none says so. */
+    /** The node on which the group's coordinator runs; fails if it is unavailable. */
     CompletionStage<NodeImage> find(String group) {
         return context.groups()
                 .<GroupReply.Located>ask(group, GroupCommand.Locate::of)
                 .thenApply(located -> node(located.node()));
     }
 
-    /** The node on which the coordinator of a transactional id runs; fails where none says so. */
+    /** The node on which the coordinator of a transactional id runs; fails if it is unavailable. */
     CompletionStage<NodeImage> findOfTransactions(String transactionalId) {
         return context.transactions()
                 .<TransactionReply.Located>ask(transactionalId, TransactionCommand.Locate::of)
@@ -57,7 +57,7 @@ public final class Coordinators {
                 .anyMatch(type.text()::equals);
     }
 
-    /** Whether there can be a group of that name at all, or one that has members. */
+    /** Whether {@code group} is a valid name. The empty name is valid only for a group without members. */
     public static boolean isName(@Nullable String group, boolean withMembers) {
         return group != null && GroupName.isPossible(group) && !(withMembers && group.isEmpty());
     }
@@ -66,7 +66,7 @@ public final class Coordinators {
         return why == null ? Errors.NONE.code() : why.code().number();
     }
 
-    /** Why a coordinator has not answered: clients look for it anew. */
+    /** The error code for a failed request to a coordinator, which usually makes clients look it up again. */
     public static short code(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

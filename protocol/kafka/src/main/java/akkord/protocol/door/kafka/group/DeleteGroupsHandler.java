@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Deletes groups of any type that have no members, with their offsets and where they stand. */
+/** Deletes empty groups of any type, with their committed offsets and share-partition state. */
 final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsRequestData> {
 
     private final ShareOffsets shares;

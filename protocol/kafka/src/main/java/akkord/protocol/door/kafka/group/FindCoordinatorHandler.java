@@ -47,7 +47,7 @@ final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequ
                 });
     }
 
-    /** Of the versions for one key alone, in which Kafka has a word for that nothing is wrong. */
+    /** Fills the single-key response of older versions, in which Kafka sends an error message even on success. */
     private static void single(FindCoordinatorResponseData response, Coordinator found) {
         boolean isFound = found.errorCode() == Errors.NONE.code();
         response.setNodeId(found.nodeId())

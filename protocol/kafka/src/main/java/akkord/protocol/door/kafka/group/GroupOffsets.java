@@ -24,8 +24,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed offsets of a group, as OffsetFetch answers them. What was committed for a former topic is not there. Who goes on
- * from them may ask to be refused where a transaction is open that may change them (KIP-447).
+ * A group's committed offsets for OffsetFetch. Omits offsets of a deleted topic with the same name. A consumer may
+ * require stable offsets, and then gets an error for those pending in a transaction (KIP-447).
  */
 final class GroupOffsets {
 
@@ -41,8 +41,8 @@ final class GroupOffsets {
     /**
      * Never fails.
      *
-     * @param stable whether offsets are refused that may change with the end of a transaction
-     * @param byId whether topics are named by their ids, in question and answer
+     * @param stable whether offsets pending in a transaction get UNSTABLE_OFFSET_COMMIT
+     * @param byId whether request and response name topics by id
      */
     CompletionStage<OffsetFetchResponseGroup> of(OffsetFetchRequestGroup asked, boolean stable, boolean byId) {
         if (!Coordinators.isName(asked.groupId(), false))
@@ -122,7 +122,7 @@ final class GroupOffsets {
         slots.forEach((partition, slot) -> {
             String name = partition.topic();
             Optional<TopicImage> topic = image.topic(name);
-            // a topic that is no more has no id to be told by
+            // // Skip deleted topics: they have no id to report.
             if (byId && topic.isEmpty()) return;
             OffsetFetchResponseTopics answers =
                     topics.computeIfAbsent(name, absent -> new OffsetFetchResponseTopics().setName(name));

@@ -12,7 +12,7 @@ public final class GroupRequests {
 
     private GroupRequests() {}
 
-    /** @param shareOffsets what share groups keep elsewhere, which goes with them */
+    /** @param shareOffsets the share-partition state, which is deleted with its group */
     public static List<RequestRow> rows(GroupContext context, ShareOffsets shareOffsets) {
         return List.of(
                 new RequestRow(

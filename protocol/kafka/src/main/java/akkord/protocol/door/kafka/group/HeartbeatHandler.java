@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A member is there, and hears whether it must join again. */
+/** Handles Heartbeat: keeps a classic member alive and tells it when to rejoin. */
 final class HeartbeatHandler implements RequestHandler<HeartbeatRequestData> {
 
     private final GroupContext context;

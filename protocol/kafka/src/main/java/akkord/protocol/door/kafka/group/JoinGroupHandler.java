@@ -21,7 +21,7 @@ final class JoinGroupHandler implements RequestHandler<JoinGroupRequestData> {
     private static final int SKIP_ASSIGNMENT_FROM = 9;
     private static final int NO_GENERATION = -1;
 
-    /** How much longer than the members' own patience an answer may take: the coordinator may have to be started. */
+    /** Added to the rebalance timeouts, because the coordinator may have to be started first. */
     private static final Duration SLACK = Duration.ofSeconds(15);
 
     private final GroupContext context;
@@ -47,7 +47,7 @@ final class JoinGroupHandler implements RequestHandler<JoinGroupRequestData> {
                                 : refused(call, request.memberId(), Coordinators.code(failure))));
     }
 
-    /** A group that was empty waits for more members for at most one rebalance, and then for those it has. */
+    /** Allows two rebalance timeouts: an empty group first waits for more members, then for its members to rejoin. */
     private static Duration patience(GroupRequest.Join join) {
         return Duration.ofMillis(2L * Math.max(0, join.rebalanceTimeoutMillis()))
                 .plus(SLACK);

@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Lists the groups that this node coordinates. Clients ask every node, and some add up what they hear. */
+/** Lists only the groups that this node coordinates: clients ask every node, and some do not remove duplicates. */
 final class ListGroupsHandler implements RequestHandler<ListGroupsRequestData> {
 
     private final GroupContext context;
@@ -34,7 +34,7 @@ final class ListGroupsHandler implements RequestHandler<ListGroupsRequestData> {
         });
     }
 
-    /** Clients that list groups try again for one reason only. */
+    /** Maps NOT_COORDINATOR to COORDINATOR_NOT_AVAILABLE, on which clients retry a listing. */
     private static short askAgain(Throwable failure) {
         short code = Coordinators.code(failure);
         return code == Errors.NOT_COORDINATOR.code() ? Errors.COORDINATOR_NOT_AVAILABLE.code() : code;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Keeps how far a group has come. */
+/** Handles OffsetCommit: stores a group's committed offsets. */
 final class OffsetCommitHandler implements RequestHandler<OffsetCommitRequestData> {
 
     private static final int TOPIC_IDS_FROM = 10;

@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 
-/** Says how far groups have come: one group, from version 8 on several; some partitions or all. */
+/** Handles OffsetFetch for some or all partitions of one group, or from version 8 on of several groups. */
 final class OffsetFetchHandler implements RequestHandler<OffsetFetchRequestData> {
 
     private static final int ERROR_FROM = 2;

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What a request commits: of the topics there are, each partition answered for itself. */
+/** The offsets of a commit request, checked against the metadata. Each partition gets its own error code. */
 final class RequestedOffsets {
 
     private final MetadataImage image;
@@ -21,13 +21,13 @@ final class RequestedOffsets {
     private final List<OffsetToCommit> offsets = new ArrayList<>();
     private final List<Place> places = new ArrayList<>();
 
-    /** Where the answer to one offset goes. */
+    /** Sets the error code of one offset's entry in the response. */
     @FunctionalInterface
     interface Place {
         void answer(short errorCode);
     }
 
-    /** What each refusal is called in the version of the request. */
+    /** Maps a refusal to an error code of the request's version. */
     @FunctionalInterface
     interface Codes {
         short of(@Nullable Refusal why);
@@ -46,7 +46,11 @@ final class RequestedOffsets {
         return found.orElse(null);
     }
 
-    /** Answers at once where there is no such partition. @param retentionMillis -1: as the node is set */
+    /**
+     * Adds an offset, or sets its error at once if the partition is unknown.
+     *
+     * @param retentionMillis -1 for the node's default
+     */
     void add(
             @Nullable TopicImage topic,
             int partition,
@@ -70,12 +74,12 @@ final class RequestedOffsets {
         }
     }
 
-    /** Those that have not been answered. */
+    /** The offsets of known partitions, to be committed. */
     List<OffsetToCommit> offsets() {
         return offsets;
     }
 
-    /** @param refusals by the place of the offset in {@link #offsets} */
+    /** @param refusals in the order of {@link #offsets} */
     void answer(List<@Nullable Refusal> refusals, Codes codes) {
         for (int i = 0; i < places.size(); i++) places.get(i).answer(codes.of(refusals.get(i)));
     }

@@ -22,12 +22,14 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.KeyValue
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Shows streams groups with what the application does and who runs which task. Groups of other types are not found. */
+/**
+ * Describes streams groups with their topology and task assignments. Groups of other types are reported as not found.
+ */
 final class StreamsGroupDescribeHandler implements RequestHandler<StreamsGroupDescribeRequestData> {
 
     private static final int ASSIGNOR_FROM = 1;
 
-    /** Nobody here keeps the pictures of whole topologies that clients may send. */
+    /** Akkord does not store the topology descriptions that clients may send. */
     private static final byte NOT_STORED = 1;
 
     private final GroupContext context;

@@ -28,10 +28,10 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TopicPa
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a streams group (KIP-1071) joins, is there, or leaves, and hears what it is to run. */
+/** Handles StreamsGroupHeartbeat (KIP-1071): a member joins, stays alive or leaves, and receives its tasks. */
 final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupHeartbeatRequestData> {
 
-    /** Clients know more from here on. */
+    /** The first version with the status MISSING_CLIENT_TAGS and a 64-bit acceptable recovery lag. */
     private static final int KNOWS_TAGS_AND_LAG_FROM = 1;
 
     private final GroupContext context;
@@ -61,7 +61,7 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
                 .setStatus(List.of()));
     }
 
-    /** What no group could make sense of. */
+    /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(StreamsGroupHeartbeatRequestData request) {
         if (!Coordinators.isName(request.groupId(), true)) return "a group's name must not be empty or very long";
         if (request.memberId().isBlank()) return "a member must say its id";
@@ -134,7 +134,7 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
                 call.rights().subject());
     }
 
-    /** Null unless all three kinds are said. */
+    /** Null unless the request lists active, standby and warm-up tasks. */
     private static @Nullable Tasks owned(StreamsGroupHeartbeatRequestData request) {
         if (request.activeTasks() == null || request.standbyTasks() == null || request.warmupTasks() == null)
             return null;

@@ -12,12 +12,12 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.CopartitionGroup;
 import org.jspecify.annotations.Nullable;
 
-/** Topologies of Kafka Streams as its clients say them, and as those hear them who look at a group. */
+/** Converts Kafka Streams topologies from heartbeat requests and to describe responses. */
 final class StreamsTopologies {
 
     private StreamsTopologies() {}
 
-    /** Why it cannot be understood; null: it can. */
+    /** Why the topology is invalid or unsupported, or null. */
     static @Nullable String problem(StreamsGroupHeartbeatRequestData.Topology topology) {
         for (StreamsGroupHeartbeatRequestData.Subtopology each : topology.subtopologies()) {
             if (!each.sourceTopicRegex().isEmpty())

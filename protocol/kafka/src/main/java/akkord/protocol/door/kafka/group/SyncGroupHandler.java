@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Takes the leader's assignment, and tells every member its own; answered when the leader has spoken. */
+/** Handles SyncGroup: responds with the member's assignment once the group leader has sent it. */
 final class SyncGroupHandler implements RequestHandler<SyncGroupRequestData> {
 
     private static final int PROTOCOL_NAMED_FROM = 5;

@@ -20,20 +20,20 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps how far a group has come once a transaction is committed. The group becomes part of the transaction by it, or has to be
- * already: below version 5 its producer says so before, by AddOffsetsToTxn.
+ * Handles TxnOffsetCommit: the offsets take effect when the transaction commits. From version 5 on this adds the group
+ * to the transaction; older producers must send AddOffsetsToTxn first.
  */
 final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequestData> {
 
     private static final int LOADING_FROM = 2;
-    /** Whose clients repeat what was refused with CONCURRENT_TRANSACTIONS. */
+    /** The first version whose clients retry on CONCURRENT_TRANSACTIONS. */
     private static final int RETRIED_FROM = 4;
 
     private static final int JOINS_FROM = 5;
     private static final int TOPIC_IDS_FROM = 6;
     private static final long RETENTION_AS_SET = -1;
 
-    /** No producer is told PRODUCER_FENCED here. */
+    /** No version of this request returns PRODUCER_FENCED. */
     private static final TransactionErrors ERRORS = new TransactionErrors(Integer.MAX_VALUE, 4);
 
     private final GroupContext context;
@@ -41,7 +41,7 @@ final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequ
 
     TxnOffsetCommitHandler(GroupContext context) {
         this.context = context;
-        // the group asks the coordinator of the transaction first, which may let it wait for the end of the last one
+        // // The group first asks the transaction coordinator, which may wait for the previous transaction to end.
         this.timeout = Duration.ofMillis(3L * context.settings().integer(OffsetCommitHandler.TIMEOUT_MILLIS));
     }
 
@@ -110,7 +110,7 @@ final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequ
         };
     }
 
-    /** Older clients give up where they need only ask again. */
+    /** An error that this version's clients retry on; older ones treat CONCURRENT_TRANSACTIONS as fatal. */
     private static Errors notNow(int version) {
         if (version < LOADING_FROM) return Errors.COORDINATOR_NOT_AVAILABLE;
         return version < RETRIED_FROM ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.CONCURRENT_TRANSACTIONS;

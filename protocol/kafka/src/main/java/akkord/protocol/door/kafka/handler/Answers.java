@@ -6,12 +6,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Of requests that ask the same of several groups, say. */
+/** Fans a request out over its items, such as several groups. */
 public final class Answers {
 
     private Answers() {}
 
-    /** All are asked at once. @param ask never fails @return in the order of {@code asked} */
+    /**
+     * Runs {@code ask} for all items concurrently.
+     *
+     * @param ask must never fail
+     * @return the results in the order of {@code asked}
+     */
     public static <Q, A> CompletionStage<List<A>> ofEach(Collection<Q> asked, Function<Q, CompletionStage<A>> ask) {
         List<CompletableFuture<A>> answers = asked.stream()
                 .map(each -> ask.apply(each).toCompletableFuture())

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Why something failed inside, in the protocol's words. */
+/** Maps internal failures to Kafka's errors. */
 public final class Failures {
 
     private Failures() {}

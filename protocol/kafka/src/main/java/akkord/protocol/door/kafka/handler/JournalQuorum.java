@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who votes in the cluster's journal, as one node knows it.
+ * One node's view of the journal's quorum.
  *
- * @param term of the present leader, 0 before there was one
+ * @param term the current leader's term; 0 before the first election
  * @param voters node ids; empty on a node that does not vote
- * @param logEnds of the voters' journals, by node id; only the leader knows those of others
- * @param committedBelow -1 where it is not known
+ * @param logEnds the voters' journal ends by node id; only the leader knows the other nodes'
+ * @param committedBelow -1 if unknown
  */
 public record JournalQuorum(long term, Set<Integer> voters, Map<Integer, Long> logEnds, long committedBelow) {
 

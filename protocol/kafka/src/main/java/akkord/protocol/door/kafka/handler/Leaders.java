@@ -21,10 +21,10 @@ public final class Leaders {
 
     private final NodeState context;
 
-    /** What came of looking for a partition's leader here. */
+    /** The result of looking up a partition's leader on this node. */
     public sealed interface Found {
 
-        /** @param view as it was then, with its log */
+        /** @param view the partition's view at the time of the lookup */
         record Leader(LocalPartition partition, PartitionView view, LogReader log) implements Found {
 
             /** Reads its log. */
@@ -85,7 +85,7 @@ public final class Leaders {
         return find(key, epoch, topic -> true);
     }
 
-    /** @param usable whether the caller may use a topic; of others it does not learn whether they exist */
+    /** @param usable whether the caller may use a topic; a denial does not reveal whether the topic exists */
     public Found find(PartitionKey key, int epoch, Predicate<String> usable) {
         boolean byId = key.topic().isEmpty();
         String name = byId ? name(key.id()) : key.topic();
@@ -100,7 +100,10 @@ public final class Leaders {
         return context.metadata().image().topicNames().get(id);
     }
 
-    /** Whether a client that comes here may have heard sooner than this node that it leads, so that it will in a moment. */
+    /**
+     * Whether this node may be about to lead the partition. A client can learn of an election before the new leader
+     * does.
+     */
     public boolean mayBeAboutToLead(TopicPartition partition) {
         LocalPartition local = context.partitions().find(partition);
         if (local != null) return local.view().mayBeAboutToLead();

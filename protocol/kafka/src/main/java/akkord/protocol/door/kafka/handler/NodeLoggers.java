@@ -5,13 +5,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a node's loggers say, and how to hear more or less of one while it runs. */
+/** Reads and changes the log levels of a running node. */
 public interface NodeLoggers {
 
-    /** The name of the one above all others. */
+    /** The root logger's name. */
     String ROOT = "root";
 
-    /** For a node whose log cannot be asked. */
+    /** For a node whose logging backend offers no access to levels. */
     NodeLoggers NONE = new NodeLoggers() {
         @Override
         public SortedMap<String, String> levels() {
@@ -26,10 +26,10 @@ public interface NodeLoggers {
     SortedMap<String, String> levels();
 
     /**
-     * Until the node ends.
+     * Sets a level until the node stops.
      *
      * @param logger one of {@link #levels}
-     * @param level from TRACE to ERROR, or null: that of the logger above it
+     * @param level from TRACE to ERROR, or null to inherit the parent's level
      */
     void set(String logger, @Nullable String level);
 }

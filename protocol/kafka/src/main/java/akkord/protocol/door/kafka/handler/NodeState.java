@@ -4,7 +4,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.transaction.TransactionAccess;
 
-/** What every kind of request may know of the node it came to. */
+/** The node's state that all request handlers can use. */
 public interface NodeState {
 
     int nodeId();
@@ -12,7 +12,7 @@ public interface NodeState {
     /** The replicas of this node. */
     LocalPartitions partitions();
 
-    /** What this node knows of the cluster. */
+    /** This node's cache of the cluster's metadata. */
     MetadataCache metadata();
 
     /** The coordinators of transactional ids. */

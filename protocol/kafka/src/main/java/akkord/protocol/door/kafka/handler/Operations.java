@@ -6,13 +6,13 @@ import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
 import java.util.Set;
 
-/** What may be done with a kind of resource, as the bits that descriptions carry. */
+/** The operations of a resource type, as the bit field of authorized operations in describe responses. */
 public enum Operations {
     TOPIC(ResourceType.TOPIC),
     GROUP(ResourceType.GROUP),
     CLUSTER(ResourceType.CLUSTER);
 
-    /** In an answer to a client that did not ask. */
+    /** The value if the client did not request authorized operations. */
     static final int NOT_ASKED = Integer.MIN_VALUE;
 
     private final int bits;
@@ -21,12 +21,12 @@ public enum Operations {
         this.bits = bitsOf(type.operations());
     }
 
-    /** Of a caller who may do everything. */
+    /** The bit field for a caller with all rights. */
     public int bits(boolean asked) {
         return asked ? bits : NOT_ASKED;
     }
 
-    /** What a caller with these rights has of {@link #bits}; none, unless it may see the resource. */
+    /** Narrows {@link #bits} to the caller's rights; 0 if it may not see the resource. */
     public static int narrowed(int bits, Rights rights, Resource resource) {
         if (bits == NOT_ASKED || rights.subject() == null) return bits;
         return rights.sees(resource) ? bitsOf(rights.operations(resource)) : 0;

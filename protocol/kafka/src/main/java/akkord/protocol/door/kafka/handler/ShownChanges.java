@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Holds back the answer to a change until this node's metadata shows it: the controller's answer and its news come
- * by different ways, and a client that asks the same node next must not be shown what was before.
+ * Delays the response to a change until this node's metadata includes it. The controller's reply and the metadata
+ * update arrive separately, and the client's next request to this node must not see the old state.
  */
 public final class ShownChanges {
 
     private final NodeState context;
     private final Duration atMost;
 
-    /** @param atMost how long a client is kept waiting for the news; then it is answered all the same */
+    /** @param atMost how long to wait for the metadata update before responding anyway */
     public ShownChanges(NodeState context, Duration atMost) {
         this.context = context;
         this.atMost = atMost;

@@ -6,11 +6,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The errors of transactions in the words of one kind of request: clients of its older versions take an error that is younger
- * than they are for a fault, and end.
+ * Maps transaction errors to the versions of one request kind. Older clients treat error codes they do not know as
+ * fatal.
  *
- * @param fencedFrom the first version that knows PRODUCER_FENCED, before it INVALID_PRODUCER_EPOCH
- * @param abortableFrom the first version that knows TRANSACTION_ABORTABLE, before it INVALID_TXN_STATE
+ * @param fencedFrom the first version with PRODUCER_FENCED; older ones get INVALID_PRODUCER_EPOCH
+ * @param abortableFrom the first version with TRANSACTION_ABORTABLE; older ones get INVALID_TXN_STATE
  */
 public record TransactionErrors(int fencedFrom, int abortableFrom) {
 
@@ -21,17 +21,17 @@ public record TransactionErrors(int fencedFrom, int abortableFrom) {
         return code == why.code() ? why : new Refusal(code, why.message());
     }
 
-    /** @param why null: nothing is wrong */
+    /** @param why null for success */
     public Errors of(@Nullable Refusal why, int version) {
         return why == null
                 ? Errors.NONE
                 : Errors.forCode(known(why, version).code().number());
     }
 
-    /** Of whoever has not answered. */
+    /** The error for a request to a coordinator that failed or timed out. */
     public Errors of(Throwable failure, int version) {
         Errors why = of(Failures.refusal(failure), version);
-        // which is fatal to some, though they need only ask again
+        // // Some clients treat REQUEST_TIMED_OUT as fatal, although a retry would do.
         return why == Errors.REQUEST_TIMED_OUT ? Errors.COORDINATOR_LOAD_IN_PROGRESS : why;
     }
 }

@@ -1,6 +1,4 @@
-/**
- * What requests of all kinds have in common: where partitions are led, ids, errors. No sockets, no files.
- */
+/** Code shared by all request handlers: leader lookup, ids and errors. No sockets, no files. */
 @NullMarked
 package akkord.protocol.door.kafka.handler;
 

@@ -28,19 +28,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who is at the other end of one connection, and what may be asked until that is known (KIP-43, KIP-152, KIP-368). Event loop only.
+ * The authentication state of one connection, and the requests allowed in each state (KIP-43, KIP-152, KIP-368). Event
+ * loop only.
  *
- * <pre>
- * UNKNOWN --SaslHandshake--> EXCHANGING <--> CHECKING --> KNOWN --SaslHandshake--> EXCHANGING ...
- * </pre>
+ * <p><pre> UNKNOWN --SaslHandshake--> EXCHANGING <--> CHECKING --> KNOWN --SaslHandshake--> EXCHANGING ... </pre>
  *
- * Without SASL it is KNOWN at once, or with the TLS handshake. A failure stays CHECKING until the connection has ended.
+ * <p>Without SASL the state is KNOWN at once, or after the TLS handshake. After a failure it stays CHECKING until the
+ * connection closes.
  */
 public final class Login {
 
     private static final Logger LOG = LoggerFactory.getLogger(Login.class);
 
-    /** Clients ask once, or twice to find a version. Each answer is far larger than its question. */
+    /**
+     * Clients send one ApiVersions request, or two to negotiate a version. Each response is far larger than its
+     * request.
+     */
     private static final int API_VERSIONS_MAX = 4;
 
     private final ListenerSecurity listener;
@@ -66,14 +69,14 @@ public final class Login {
     }
 
     /**
-     * What follows from a request.
+     * The result of a SASL request.
      *
-     * @param answer null: there is none, so that the client tries again
-     * @param hangUp why the connection ends after it; null: it goes on
+     * @param answer null for no response, so that the client retries
+     * @param hangUp why the connection is closed afterwards; null to keep it open
      */
     public record Verdict<A>(@Nullable A answer, @Nullable String hangUp) {}
 
-    /** @param onKnown told of each handshake or login after which the connection is served */
+    /** @param onKnown called after each handshake or login that authenticates the connection */
     public Login(ListenerSecurity listener, InetAddress address, EventLoop loop, Consumer<Caller> onKnown) {
         this.listener = listener;
         this.address = address;
@@ -101,7 +104,7 @@ public final class Login {
         return listener;
     }
 
-    /** No further request may be taken meanwhile. */
+    /** Whether credentials are being checked. No further request may be read meanwhile. */
     public boolean isChecking() {
         return stage == Stage.CHECKING;
     }
@@ -115,7 +118,7 @@ public final class Login {
         return stage == Stage.KNOWN ? Integer.MAX_VALUE : unknownBytesMax;
     }
 
-    /** Why such a request ends the connection now; null if it is served. */
+    /** Why this request kind closes the connection in the current state; null if it is allowed. */
     public @Nullable String objection(ApiKeys request) {
         if (stage == Stage.KNOWN) {
             boolean isOver = endsAtMillis != Identity.NEVER && System.currentTimeMillis() > endsAtMillis;
@@ -161,7 +164,7 @@ public final class Login {
         return new Verdict<>(answer, null);
     }
 
-    /** @param done told once, on the event loop */
+    /** @param done called once, on the event loop */
     public void authenticate(byte[] message, Consumer<Verdict<SaslAuthenticateResponseData>> done) {
         if (stage != Stage.EXCHANGING) {
             String why = "SaslAuthenticate came without a SaslHandshake that was accepted";
@@ -194,7 +197,7 @@ public final class Login {
         done.accept(new Verdict<>(answer, null));
     }
 
-    /** How many milliseconds it lasts; 0: for ever. */
+    /** Returns the session's lifetime in milliseconds; 0 for unlimited. */
     private long beginSession(Identity identity) {
         long now = System.currentTimeMillis();
         long limit = identity.node()
@@ -213,7 +216,10 @@ public final class Login {
         onKnown.accept(known);
     }
 
-    /** Clients give up for good when they are told that their credentials are wrong; so only those are told whose are. */
+    /**
+     * Clients treat an authentication error as fatal, so it is sent only for wrong credentials. Other failures just
+     * close the connection.
+     */
     private void failed(Throwable cause, Consumer<Verdict<SaslAuthenticateResponseData>> done) {
         Verdict<SaslAuthenticateResponseData> verdict;
         if (cause instanceof AuthenticationException refused) {

@@ -1,6 +1,6 @@
 /**
- * What a connection to a Kafka listener goes through before it is served: the TLS handshake, SASL in Kafka's framing, and the bounds on
- * those who have not come so far. Knows Netty and {@code akkord.protocol.security}, and nothing of other requests.
+ * Authenticates connections to a Kafka listener: the TLS handshake, SASL in Kafka's framing, and the limits for
+ * unauthenticated connections. Depends on Netty and {@code akkord.protocol.security}, not on other requests.
  */
 @NullMarked
 package akkord.protocol.door.kafka.login;

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerAddress(String host, int port, Transport transport, Duration connectTimeout, int receiveBufferBytes) {
 
-    /** Its listener of the name that this node's inter-broker listener has; where it has none such, its own inter-broker listener. */
+    /**
+     * Uses the node's listener with the name of this node's inter-broker listener, or else the node's own inter-broker
+     * listener.
+     */
     public static PeerAddress of(
             NodeImage node,
             PeerSecurity security,
@@ -38,7 +41,7 @@ public record PeerAddress(String host, int port, Transport transport, Duration c
         return new PeerAddress(node.host(), node.kafkaPort(), transport, connectTimeout, receiveBufferBytes);
     }
 
-    /** @param done told the open connection, or why there is none; in {@code loop}, like {@code listener} */
+    /** @param done receives the open connection or the failure; runs in {@code loop}, like {@code listener} */
     public void connect(
             EventLoop loop,
             PeerRequests requests,
@@ -47,7 +50,7 @@ public record PeerAddress(String host, int port, Transport transport, Duration c
         connect(loop, new PeerSecurity(ListenerSecurity.OPEN), requests, listener, done);
     }
 
-    /** The same, after the handshake and the login that {@code security} takes. */
+    /** Connects, and performs the TLS handshake and the login that {@code security} requires. */
     public void connect(
             EventLoop loop,
             PeerSecurity security,

@@ -34,16 +34,16 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
     private int answeredCount;
     private String closedBecause = "the connection was closed";
 
-    /** Who is told what comes. */
+    /** Receives the responses and the close of the connection. */
     public interface Listener {
 
         /**
-         * @param body of the answer, behind its header; records read from it are slices of {@code frame}, which is to be
-         *     retained for each that is kept
+         * @param body the response after its header. Records read from it are slices of {@code frame}; retain that for
+         *     each one kept.
          */
         void answered(Readable body, ByteBuf frame);
 
-        /** Once; nothing comes after it. */
+        /** Called once, as the last callback. */
         void closed(PeerChannel channel, String why);
     }
 
@@ -56,7 +56,7 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
         this.listener = listener;
     }
 
-    /** From now on; nothing may be under way. */
+    /** Switches the request kind and the listener. No request may be in flight. */
     void use(PeerRequests next, Listener told) {
         requests = next;
         listener = told;

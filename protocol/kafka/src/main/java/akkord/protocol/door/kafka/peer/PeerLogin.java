@@ -43,7 +43,7 @@ final class PeerLogin implements PeerChannel.Listener {
         this.authenticate = new PeerRequests(ApiKeys.SASL_AUTHENTICATE, VERSION, clientId, answerBytesMax);
     }
 
-    /** Completes when each knows that the other is a node; when it fails, the connection is closed. */
+    /** Completes when both sides have proved that they are nodes. On failure the connection is closed. */
     CompletionStage<Void> begin(EventLoop loop, Duration timeout) {
         Future<?> deadline = loop.schedule(
                 () -> channel.close("the login has taken too long"), timeout.toMillis(), TimeUnit.MILLISECONDS);

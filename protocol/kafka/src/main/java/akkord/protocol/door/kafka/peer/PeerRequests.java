@@ -3,9 +3,9 @@ package akkord.protocol.door.kafka.peer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * What is asked over one connection: requests of one kind, in one version, which every node of the cluster has.
+ * The requests on one connection: one kind, in one version that all nodes of the cluster support.
  *
- * @param clientId what the other node sees who asks
- * @param frameBytesMax an answer that is larger ends the connection
+ * @param clientId the client id in the request headers
+ * @param frameBytesMax a larger response closes the connection
  */
 public record PeerRequests(ApiKeys key, short version, String clientId, int frameBytesMax) {}

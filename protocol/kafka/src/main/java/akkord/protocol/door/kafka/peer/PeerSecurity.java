@@ -5,7 +5,9 @@ import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
-/** How this node comes in at the inter-broker listeners of others: as its own would ask it to. Event loop only. */
+/**
+ * The security for connections to other nodes, which follows this node's own inter-broker listener. Event loop only.
+ */
 public final class PeerSecurity {
 
     private final ListenerSecurity listener;
@@ -19,7 +21,7 @@ public final class PeerSecurity {
         return listener;
     }
 
-    /** Where the listener is encrypted; what is written waits for the handshake. */
+    /** Adds TLS to the channel. Writes are queued until the handshake completes. */
     void encrypt(Channel channel, String host, int port) {
         if (tls == null) tls = new ChannelTls(listener);
         channel.pipeline().addLast(tls.client(channel.alloc(), host, port));

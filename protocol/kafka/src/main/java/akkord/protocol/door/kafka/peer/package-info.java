@@ -1,4 +1,4 @@
-/** A node as a client of other nodes' Kafka ports: a connection, whatever is asked over it. Knows Netty and the codec. */
+/** The client side of connections to other nodes' Kafka ports, for any request kind. Depends on Netty and the codec. */
 @NullMarked
 package akkord.protocol.door.kafka.peer;
 

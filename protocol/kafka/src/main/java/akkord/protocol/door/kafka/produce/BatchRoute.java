@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides where a batch goes: to its partition, if this node leads it; into a line with those that came before, if this node is
- * about to lead it; else back to its client, with the error that sends it elsewhere. What happens to leadership concerns
- * producers nowhere else in the door. Event loop only.
+ * Routes a batch: appends it if this node leads the partition, queues it if this node is about to lead, and otherwise
+ * refuses it with an error that redirects the client. The door's only handling of leader changes for producers. Event
+ * loop only.
  */
 final class BatchRoute {
 

@@ -19,22 +19,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Batches of one connection for partitions that this node is about to lead: their client has heard of an election
- * sooner than this node, from one that told it where to go (KIP-951). They wait a moment, in their order, because a
- * client that is refused by the leader it was sent to comes again only after its {@code retry.backoff.ms}. Bounded by
- * what may be under way on a connection. Event loop only.
+ * Queues one connection's batches for partitions that this node is about to lead: another node's leader hint (KIP-951)
+ * reached the client before this node learned of the election. The batches wait briefly, in order, because a refused
+ * client would retry only after {@code retry.backoff.ms}. Bounded by the connection's limit on requests in flight.
+ * Event loop only.
  */
 final class EarlyBatches {
 
     private static final AttributeKey<EarlyBatches> OF_CONNECTION = AttributeKey.valueOf("early batches");
 
-    /** News of an election reach all nodes within some milliseconds of each other, tens of them on a busy machine. */
+    /** All nodes learn of an election within milliseconds of each other, or tens of milliseconds on a busy machine. */
     private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(150);
 
     private static final Logger LOG = LoggerFactory.getLogger(EarlyBatches.class);
     private static final long LOOK_MILLIS = 2;
 
-    /** @param isEarly whether there is still nothing but to wait @param settle writes it or refuses it; never throws */
+    /**
+     * @param isEarly whether the batch must still wait for leadership
+     * @param settle appends or refuses the batch; never throws
+     */
     private record Batch(BooleanSupplier isEarly, Runnable settle, long untilNanos) {}
 
     private final EventExecutor loop;
@@ -44,7 +47,7 @@ final class EarlyBatches {
         this.loop = loop;
     }
 
-    /** Whether earlier batches for {@code place} wait, behind which later ones have to. */
+    /** Whether batches for {@code place} are queued, so that later ones must queue behind them. */
     static boolean areWaiting(Call call, Place place) {
         if (!call.ofConnection().hasAttr(OF_CONNECTION)) return false;
         EarlyBatches early = call.ofConnection().attr(OF_CONNECTION).get();
@@ -83,12 +86,12 @@ final class EarlyBatches {
             all.remove();
             ripe.addAll(ofPlace);
         }
-        // first, so that what goes wrong with one batch leaves the others their turn
+        // // Reschedule first, so that a failing batch does not strand the others.
         if (!waiting.isEmpty()) lookSoon();
         for (Batch batch : ripe) batch.settle().run();
     }
 
-    /** What goes wrong here goes wrong again when the batch is settled, and is answered then. */
+    /** An exception here recurs when the batch is settled, and is reported to the client then. */
     private static boolean isEarly(Batch batch) {
         try {
             return batch.isEarly().getAsBoolean();

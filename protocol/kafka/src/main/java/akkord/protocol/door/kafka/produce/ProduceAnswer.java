@@ -24,14 +24,14 @@ final class ProduceAnswer {
     private final @Nullable Acks acks;
     private final ProduceResponseData response = new ProduceResponseData();
 
-    /** Partitions asked and not yet heard of, and one for the asking itself. */
+    /** Pending partition results, plus one until {@link #allAsked}. */
     private final AtomicInteger open = new AtomicInteger(1);
 
     private @Nullable TopicProduceData lastTopic;
     private TopicProduceResponse topic = new TopicProduceResponse();
     private volatile boolean failed;
 
-    /** @param acks null where the client asked for something that does not exist */
+    /** @param acks null if the request's acks value is invalid */
     ProduceAnswer(Call call, CurrentLeaders current, @Nullable Acks acks) {
         this.call = call;
         this.current = current;
@@ -50,7 +50,7 @@ final class ProduceAnswer {
         return call.holdBytes();
     }
 
-    /** The place of one partition's outcome; in the order of the request. */
+    /** Adds a partition's entry to the response. Call in request order. */
     @SuppressWarnings("ReferenceEquality") // the same topic of the request, not an equal one
     PartitionProduceResponse slot(TopicProduceData asked, int partition) {
         if (lastTopic != asked) {
@@ -64,7 +64,7 @@ final class ProduceAnswer {
         return slot;
     }
 
-    /** One more partition will answer. */
+    /** Registers one more pending partition result. */
     void asked() {
         open.incrementAndGet();
     }
@@ -80,7 +80,7 @@ final class ProduceAnswer {
 
     void appended(PartitionProduceResponse slot, AppendResult result) {
         if (result instanceof AppendResult.Appended appended) {
-            // all is well, but where it is nobody knows any more: this is how a client is told that
+            // // A duplicate whose offset is no longer known; this code tells the client that the batch was written.
             if (appended.baseOffset() < 0) slot.setErrorCode(Errors.DUPLICATE_SEQUENCE_NUMBER.code());
             slot.setBaseOffset(appended.baseOffset())
                     .setLogAppendTimeMs(appended.logAppendTimeMillis())
@@ -104,14 +104,14 @@ final class ProduceAnswer {
             if (failed && version() >= LEADER_FROM) tellLeaders();
             call.answer(response);
         } else if (failed) {
-            // Nobody reads an error of acks=0: a closed connection makes the client look for the leader anew.
+            // // With acks=0 there is no response: closing the connection makes the client refresh its metadata.
             call.hangUp("records sent with acks=0 could not be written");
         } else {
             call.answerNothing();
         }
     }
 
-    /** Where the client should have gone, so that it need not ask (KIP-951). */
+    /** Adds leader hints, which save the client a Metadata request (KIP-951). */
     private void tellLeaders() {
         for (TopicProduceResponse of : response.responses())
             for (PartitionProduceResponse slot : of.partitionResponses())

@@ -19,8 +19,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands record batches, which stay where the socket wrote them, to the partitions. What is inside a batch is
- * checked by its partition; here only what the protocol says about one request.
+ * Passes record batches to their partitions without copying them. Checks only the protocol's rules for the request; the
+ * partition validates a batch's contents.
  */
 final class ProduceHandler implements RequestHandler<ProduceRequestData> {
 
@@ -98,7 +98,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
         };
     }
 
-    /** @param problem null: that is the number of acks */
+    /** @param problem null if the acks value is the problem */
     private void refuseAll(
             Call call,
             ProduceRequestData request,

@@ -7,12 +7,12 @@ import akkord.protocol.transaction.TransactionalProducer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where and how one partition's batch goes.
+ * The destination and terms of one partition's batch.
  *
- * @param name of the topic; null when there is none with the id that was given
- * @param id null where the client names topics
- * @param deadlineMillis until when the client waits for all replicas
- * @param transaction that the batch belongs to if it says that it belongs to one
+ * @param name the topic's name; null if the topic id is unknown
+ * @param id null if the request names topics by name
+ * @param deadlineMillis until when the client waits for replication
+ * @param transaction used only if the batch is marked as transactional
  */
 record ProduceTarget(
         Place place,

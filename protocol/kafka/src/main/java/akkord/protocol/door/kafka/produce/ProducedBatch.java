@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** What Produce 3 and newer asks of a partition's records, read off the fixed places of the batch header. */
+/** Checks the rules of Produce 3 and newer for a partition's records, using only the batch header. */
 final class ProducedBatch {
 
     /** The oldest version of Produce that may carry zstd. */
@@ -15,7 +15,7 @@ final class ProducedBatch {
 
     private ProducedBatch() {}
 
-    /** Why these records cannot be produced, INVALID_RECORD; null: they are one batch, so far as can be seen. */
+    /** The message for INVALID_RECORD, or null if the header shows exactly one batch. */
     static @Nullable String problem(@Nullable MemoryRecords records) {
         if (records == null || records.sizeInBytes() == 0) return "there is no record batch for this partition";
         ByteBuffer batch = records.buffer();

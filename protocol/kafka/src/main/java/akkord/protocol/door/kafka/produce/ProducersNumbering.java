@@ -9,9 +9,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a client numbers the records of its batches from 0 on. Those that do not would have several records at one
- * offset, of which consumers see the first. It is a habit of the program at the other end: so the first batch of several
- * records tells for all of its connection, and no other is unpacked. Event loop only.
+ * Checks that a client numbers the records in a batch from 0. Otherwise several records would share an offset and
+ * consumers would see only the first. This depends on the client library, so only a connection's first batch of several
+ * records is unpacked and checked. Event loop only.
  */
 final class ProducersNumbering {
 
@@ -21,11 +21,11 @@ final class ProducersNumbering {
 
     private ProducersNumbering() {}
 
-    /** Why {@code batch} cannot be taken, INVALID_RECORD; null if nothing speaks against it. */
+    /** The message for INVALID_RECORD, or null if the check passes. */
     static @Nullable String problem(Call call, ByteBuffer batch) {
         if (call.ofConnection().hasAttr(IS_RIGHT)) return null;
         int at = batch.position();
-        // what is wrong otherwise, its partition says better
+        // // The partition reports other defects more precisely.
         boolean isOne = RecordBatch.compressionCodec(batch, at) <= CODEC_MAX && RecordBatch.isCrcValid(batch, at);
         if (RecordBatch.recordCount(batch, at) < 2 || !isOne) return null;
         try {

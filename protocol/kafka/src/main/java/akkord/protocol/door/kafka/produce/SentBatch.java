@@ -13,11 +13,11 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** One partition's batch of a request, and the place of its outcome in the answer. Gets one outcome. */
+/** One partition's batch and its entry in the response. Is either appended or refused, once. */
 record SentBatch(ProduceTarget to, ByteBuffer bytes, PartitionProduceResponse slot, ProduceAnswer answer) {
 
     void append(LocalPartition partition) {
-        // first: where this fails, nothing is held yet and nobody was asked
+        // // First, so that if this throws, no bytes are held and no result is pending.
         ActorRef<PartitionCommand> actor = partition.actor();
         BatchBytes held = new BatchBytes(bytes, answer.holdBytes());
         TransactionalProducer transaction = TransactionalBatches.isTransactional(bytes) ? to.transaction() : null;

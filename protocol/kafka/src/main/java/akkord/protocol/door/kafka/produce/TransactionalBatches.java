@@ -13,13 +13,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/** What is written in a transaction: what a request must say of it, and how a partition's refusals are told. */
+/** Validates the transactional batches of a Produce request and maps partition errors to the request's version. */
 final class TransactionalBatches {
 
     /** Producers of every version know only INVALID_PRODUCER_EPOCH here. */
     private static final TransactionErrors ERRORS = new TransactionErrors(Integer.MAX_VALUE, 11);
 
-    /** The first version whose partitions become part of the transaction by being written to (KIP-890). */
+    /** The first version in which producing adds the partition to the transaction (KIP-890). */
     private static final int JOINS_FROM = 12;
 
     /** Why a request is refused as a whole. */
@@ -34,7 +34,7 @@ final class TransactionalBatches {
                 : new TransactionalProducer(request.transactionalId(), version >= JOINS_FROM);
     }
 
-    /** Batches outside of transactions may come with a transactional id, but not the reverse. Null: nothing is wrong. */
+    /** Null if the request is valid. Transactional batches need a transactional id; other batches may come with one. */
     static @Nullable Problem problem(ProduceRequestData request) {
         ByteBuffer first = null;
         for (TopicProduceData topic : request.topicData())

@@ -1,6 +1,6 @@
 /**
- * Records of producers, and which producers a partition knows. Their ids are given by {@code transaction}.
- * {@link ProduceRequests} has the rows of the request table.
+ * Produce and DescribeProducers. Producer ids are assigned in {@code transaction}. {@link ProduceRequests} has the rows
+ * of the request table.
  */
 @NullMarked
 package akkord.protocol.door.kafka.produce;

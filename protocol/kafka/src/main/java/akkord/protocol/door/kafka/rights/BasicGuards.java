@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The words that the rows of {@link RequestRights} are written in. */
+/** The guards from which the rows of {@link RequestRights} are composed. */
 final class BasicGuards {
     private BasicGuards() {}
 
@@ -19,10 +19,10 @@ final class BasicGuards {
         return (inspection, request) -> inspection.rights().require(needed, Resource.CLUSTER);
     }
 
-    /** The operation on the cluster is enough. */
+    /** Passes if the caller has {@code enough} on the cluster; otherwise applies {@code otherwise}. */
     static <Q> Guard<Q> clusterOr(Operation enough, Guard<Q> otherwise) {
         return (inspection, request) -> {
-            // looked at first without an audit line: that it is missing refuses nothing
+            // // Check without auditing first: lacking this right does not deny the request.
             if (inspection.rights().allows(enough, Resource.CLUSTER))
                 inspection.rights().require(enough, Resource.CLUSTER);
             else otherwise.check(inspection, request);
@@ -49,19 +49,19 @@ final class BasicGuards {
         };
     }
 
-    /** On each resource that the request names; the others are served. */
+    /** Checks each resource in the request and serves the allowed ones. */
     static <Q> Guard<Q> each(Operation needed, Guard.OfParts<Q> parts) {
         return (inspection, request) -> parts.check(inspection, needed, request);
     }
 
-    /** On each resource that the answer names; the others are left out. */
+    /** Checks each resource in the response and omits the denied ones. */
     static <Q> Guard<Q> shown(Operation needed, Guard.OfParts<Q> parts) {
         return each(needed, parts);
     }
 
     /**
-     * On each topic, asked by the handler through {@code Call.mayUse}: only it knows the topics of a session or of a page, and a
-     * fetch that has waited must ask again.
+     * Lets the handler check each topic through {@code Call.mayUse}: only the handler knows the topics of a session or
+     * a page, and a fetch must check again after waiting.
      */
     static <Q> Guard<Q> eachTopicInHandler(Operation needed) {
         return (inspection, request) -> inspection.leaveTopicsToHandler(needed);

@@ -22,7 +22,7 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 
-/** Of requests that describe groups, whose members name topics. */
+/** Guards for requests that describe groups, whose responses reveal the members' topics. */
 final class GroupDescriptionGuards {
 
     private static final String UNSEEN_TOPICS = "not authorized: this needs DESCRIBE on all topics that the group uses";
@@ -45,7 +45,10 @@ final class GroupDescriptionGuards {
         return group.setAuthorizedOperations(operations(inspection, group.groupId(), group.authorizedOperations()));
     }
 
-    /** Clients expect no error about topics here. What assignors have added goes too: it may name other members' topics. */
+    /**
+     * Removes unauthorized topics, since clients expect no topic error here. Also drops the assignor's user data, which
+     * may name other members' topics.
+     */
     private static void hideTopics(Inspection inspection, List<DescribedGroupMember> members) {
         if (members.stream().flatMap(GroupDescriptionGuards::topics).allMatch(inspection::seesTopic)) return;
         for (DescribedGroupMember member : members) {

@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
-/** Of requests that find, list, join and delete groups. */
+/** Guards for requests that find, list, join and delete groups. */
 final class GroupGuards {
 
     private static final int SEVERAL_KEYS_FROM = 4;
@@ -71,7 +71,7 @@ final class GroupGuards {
         });
     }
 
-    /** Every topic of the topology that a member brings. Whether it may have them made is the coordinator's to ask. */
+    /** All topics of a member's topology. The coordinator checks the right to create them. */
     static List<String> topology(StreamsGroupHeartbeatRequestData request) {
         if (request.topology() == null) return List.of();
         List<String> topics = new ArrayList<>();

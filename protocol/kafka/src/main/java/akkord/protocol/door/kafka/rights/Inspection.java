@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** One request in front of its guard. */
+/** The context in which a guard checks one request. */
 final class Inspection {
     static final short TOPIC_DENIED = Errors.TOPIC_AUTHORIZATION_FAILED.code();
     static final short GROUP_DENIED = Errors.GROUP_AUTHORIZATION_FAILED.code();
@@ -50,7 +50,7 @@ final class Inspection {
         return metadata.image();
     }
 
-    /** Instead of the handler. */
+    /** Responds directly; the handler does not run. */
     void answer(ApiMessage response) {
         answered = true;
         call.answer(response);
@@ -64,7 +64,7 @@ final class Inspection {
         return answered;
     }
 
-    /** Changes the handler's answer, on whichever thread gives it.  */
+    /** Modifies the handler's response, on the thread that produces it. */
     <R extends ApiMessage> void amend(Class<R> kind, Consumer<R> amendment) {
         call.amendAnswer(response -> amendment.accept(kind.cast(response)));
     }
@@ -75,7 +75,10 @@ final class Inspection {
         return rights().authorize(needed, resource) ? null : Rights.refusal(needed, resource);
     }
 
-    /** Of a topic that is given by its id, or else by name. An unknown id is refused here: the handler might know it a moment later. */
+    /**
+     * Checks a topic given by id, or else by name. Refuses an unknown id here, because the handler might resolve it a
+     * moment later, unchecked.
+     */
     @Nullable
     Refusal topicRefusal(Operation needed, String name, Uuid id) {
         String known = topicName(name, id);

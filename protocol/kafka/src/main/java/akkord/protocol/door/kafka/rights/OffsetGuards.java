@@ -37,7 +37,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 
-/** Of requests about the committed offsets of groups. */
+/** Guards for requests about the committed offsets of groups. */
 final class OffsetGuards {
 
     private static final int SEVERAL_GROUPS_FROM = 8;

@@ -37,14 +37,14 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetFo
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** Of requests about the logs of partitions. */
+/** Guards for requests about the logs of partitions. */
 final class PartitionGuards {
 
     private static final int UNKNOWN = -1;
 
     private PartitionGuards() {}
 
-    /** Who fetches as a follower reads what is not committed, and moves the high watermark. */
+    /** A follower fetch needs a cluster right, because it reads uncommitted records and moves the high watermark. */
     static void followerFetch(Inspection inspection, Operation needed, FetchRequestData request) {
         boolean follows = request.replicaId() >= 0 || request.replicaState().replicaId() >= 0;
         if (!follows || inspection.rights().authorize(needed, Resource.CLUSTER)) return;

@@ -46,10 +46,13 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** What each kind of request needs: the operations and resources that Kafka asks for. A door does not open with a kind that has no row. */
+/**
+ * The operations and resources that each request kind requires, as in Kafka. The door fails to start if a kind has no
+ * row.
+ */
 public final class RequestRights {
     private static final Map<ApiKeys, Guard<?>> TABLE = Map.ofEntries(
-            // before anything else is possible
+            // // connection setup
             row(ApiKeys.API_VERSIONS, nothing()),
             row(ApiKeys.SASL_HANDSHAKE, nothing()),
             row(ApiKeys.SASL_AUTHENTICATE, nothing()),

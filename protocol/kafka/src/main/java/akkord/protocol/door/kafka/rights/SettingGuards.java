@@ -24,7 +24,9 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.jspecify.annotations.Nullable;
 
-/** Of requests about settings: those of a topic or a group are its own, all others are the cluster's. */
+/**
+ * Guards for configuration requests. Topic and group settings need rights on that resource, all others on the cluster.
+ */
 final class SettingGuards {
 
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
@@ -107,7 +109,10 @@ final class SettingGuards {
                 })));
     }
 
-    /** Nodes write dead letters, and may make their topic, in the name of whoever has chosen it. */
+    /**
+     * Setting a dead-letter topic also needs the rights to write and create it, because nodes do so on the caller's
+     * behalf.
+     */
     private static @Nullable Refusal changeRefusal(
             Inspection inspection, Operation needed, Resource resource, Stream<String> deadLetterTopics) {
         Refusal why = inspection.refusal(needed, resource);

@@ -26,7 +26,7 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
 
-/** Of requests about where share groups stand. */
+/** Guards for requests about the offsets of share groups. */
 final class ShareOffsetGuards {
 
     private static final long NO_OFFSET = -1;

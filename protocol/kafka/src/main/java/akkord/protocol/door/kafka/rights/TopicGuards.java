@@ -26,7 +26,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicRe
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Of requests that make, grow and delete topics. */
+/** Guards for requests that create, grow and delete topics. */
 final class TopicGuards {
 
     private static final short UNSAID = -1;
@@ -45,7 +45,7 @@ final class TopicGuards {
         });
     }
 
-    /** The answer describes each new topic's settings, and names the topic that a name collides with. */
+    /** Hides details that the caller may not see: a new topic's settings, and the topic that a name collides with. */
     static void created(Inspection inspection, Operation needed, CreateTopicsRequestData request) {
         inspection.amend(CreateTopicsResponseData.class, response -> {
             for (CreatableTopicResult topic : response.topics()) {
@@ -90,7 +90,7 @@ final class TopicGuards {
         });
     }
 
-    /** Who may see a topic is told that it is not there, as by Kafka. */
+    /** As in Kafka, a caller that may describe a missing topic gets UNKNOWN_TOPIC_OR_PARTITION instead of a denial. */
     private static @Nullable Refusal deletionRefusal(Inspection inspection, Operation needed, String name) {
         Refusal why = inspection.refusal(needed, Resource.topic(name));
         if (why == null

@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Of requests about producers and their transactions. */
+/** Guards for requests about producers and their transactions. */
 final class TransactionGuards {
 
     private static final int BETWEEN_BROKERS_FROM = 4;

@@ -1,7 +1,8 @@
 /**
- * What each kind of request needs ({@link akkord.protocol.door.kafka.rights.RequestRights}), checked before its handler runs. A guard
- * refuses a request whole, or takes the forbidden parts out of it and adds their refusals to the handler's answer; and it takes out of
- * the answer what the caller may not see. Knows the wire's messages, and no handler. Not used on a node without an authorizer.
+ * Authorizes each request kind ({@link akkord.protocol.door.kafka.rights.RequestRights}) before its handler runs. A
+ * guard refuses the whole request, or removes the denied parts and adds their errors to the handler's response. It also
+ * removes from the response what the caller may not see. Depends on the wire messages, not on handlers. Unused on a
+ * node without an authorizer.
  */
 @NullMarked
 package akkord.protocol.door.kafka.rights;

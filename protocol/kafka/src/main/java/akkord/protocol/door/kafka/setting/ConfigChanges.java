@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of settings on their way to the controller; each resource of a request has its own outcome. */
+/** Collects a request's configuration changes and sends them to the controller. Each resource has its own outcome. */
 final class ConfigChanges {
 
     private final SettingContext context;
@@ -35,7 +35,7 @@ final class ConfigChanges {
         this.loggers = new LoggerChanges(context.loggers());
     }
 
-    /** One resource more; {@code ops} may refuse. */
+    /** Adds a resource. A {@link RefusedException} from {@code ops} becomes its outcome. */
     void add(byte type, String name, boolean replaceAll, Supplier<List<ConfigOp>> ops) {
         try {
             if (type == ResourceType.NODE_LOGGER && !replaceAll) {
@@ -76,14 +76,16 @@ final class ConfigChanges {
         return topic;
     }
 
-    /** It need not be there. */
+    /** Validates the name. The group need not exist. */
     private static String group(String name) {
         if (name.isEmpty())
             throw new RefusedException(ErrorCode.INVALID_REQUEST, "groups have no common settings: name one");
         return GroupName.checked(name);
     }
 
-    /** A node's settings are changed by that node, where Kafka's clients send it. */
+    /**
+     * Accepts only this node's id, or the empty name for all nodes. Kafka's clients send a node's changes to that node.
+     */
     private int node(String name) {
         return name.isEmpty() ? NodeConfigs.ALL_NODES : own(name);
     }
@@ -96,7 +98,7 @@ final class ConfigChanges {
                         + "\"; ask that one, or the empty name for the settings of all nodes");
     }
 
-    /** One outcome for each {@link #add}, in its order; null: done. */
+    /** One outcome for each {@link #add}, in order; null for success. */
     CompletionStage<List<@Nullable Refusal>> apply(boolean validateOnly) {
         if (!validateOnly) loggers.make();
         if (changes.isEmpty()) return CompletableFuture.completedFuture(outcomes);
@@ -112,7 +114,9 @@ final class ConfigChanges {
                 });
     }
 
-    /** Kafka calls a node's setting that cannot be applied an invalid request, a topic's or a group's an invalid setting. */
+    /**
+     * Like Kafka, reports a bad node setting as INVALID_REQUEST, and a bad topic or group setting as INVALID_CONFIG.
+     */
     private static @Nullable Refusal wire(ConfigChange change, @Nullable Refusal why) {
         return why == null || change.node() == null || why.code() != ErrorCode.INVALID_CONFIG
                 ? why

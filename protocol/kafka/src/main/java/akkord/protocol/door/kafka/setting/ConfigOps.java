@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a request does to the settings of one resource. */
+/** A request's operations on the settings of one resource. */
 final class ConfigOps {
 
     private final List<ConfigOp> ops = new ArrayList<>();

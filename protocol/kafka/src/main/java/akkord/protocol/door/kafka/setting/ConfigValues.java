@@ -20,7 +20,7 @@ record ConfigValues(ConfigKey key, List<Given> given, boolean readOnly) {
     /** A value under the name it was given for: a topic's setting may come from a node's of another name. */
     record Given(String name, @Nullable String value, ConfigSource source) {}
 
-    /** Of what no table of settings has. */
+    /** A setting that is in no schema. */
     static ConfigValues plain(String name, ConfigType type, Given given, boolean readOnly, String documentation) {
         ConfigKey key = new ConfigKey(name, type, null, new AllowedValues.Any(), null, true, false, documentation);
         return new ConfigValues(key, List.of(given), readOnly);

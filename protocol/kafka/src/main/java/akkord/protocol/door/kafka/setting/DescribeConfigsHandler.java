@@ -31,7 +31,7 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
     @Override
     public void handle(Call call, DescribeConfigsRequestData request) {
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        // Once each: a small request must not become an answer of a thousand times its size.
+        // // Deduplicate, so that a small request cannot cause a huge response.
         for (DescribeConfigsResource resource : new LinkedHashSet<>(request.resources()))
             response.results().add(describe(resource, request));
         call.answer(response);
@@ -68,13 +68,13 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
         };
     }
 
-    /** Of subscriptions to clients' metrics none can be set yet, so every name has none. */
+    /** Client metrics subscriptions are not supported yet, so they have no settings. */
     private static List<ConfigValues> none(String name) {
         if (name.isEmpty()) throw new RefusedException(ErrorCode.INVALID_REQUEST, "the resource needs a name");
         return List.of();
     }
 
-    /** Also of a group that is not there, which may have settings already. */
+    /** The group need not exist: it can be configured before it is created. */
     private List<ConfigValues> group(String name) {
         if (name.isEmpty()) throw new RefusedException(ErrorCode.INVALID_REQUEST, "the resource needs a name");
         MetadataImage image = context.metadata().image();

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Lists what has settings. Version 0 knows client metrics only, of which there are none. */
+/** Lists configurable resources. Version 0 lists only client metrics subscriptions, of which there are none. */
 final class ListConfigResourcesHandler implements RequestHandler<ListConfigResourcesRequestData> {
 
     private static final Set<Byte> KNOWN = Set.of(

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of the levels of this node's loggers: checked when they are added, made together. */
+/** Changes to this node's log levels, validated when added and applied together. */
 final class LoggerChanges {
 
-    /** Kafka has a level above ERROR, the log here does not. */
+    /** Kafka has the level FATAL; Akkord's highest is ERROR. */
     private static final Map<String, String> OTHER_NAMES = Map.of("FATAL", "ERROR");
 
     private static final List<String> LEVELS = List.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR");

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeConfigs(BrokerSettings file, Map<String, String> own, Map<String, String> all) {
 
-    /** Under which all nodes' settings are kept. */
+    /** The pseudo node id for cluster-wide settings. */
     static final int ALL_NODES = LiveSettings.ALL_NODES;
 
     public static NodeConfigs of(BrokerSettings file, int node, Map<Integer, Map<String, String>> dynamic) {
         return new NodeConfigs(file, dynamic.getOrDefault(node, Map.of()), dynamic.getOrDefault(ALL_NODES, Map.of()));
     }
 
-    /** Every setting of a node but its addresses, which {@link NodeIdentity} tells as they have turned out. */
+    /** All of a node's settings except its listeners, whose actual addresses {@link NodeIdentity} reports. */
     List<ConfigValues> describeNode() {
         Stream<ConfigKey> ofListeners =
                 file.prefixedNames().stream().flatMap(name -> BrokerConfigSchema.key(name).stream());
@@ -37,7 +37,7 @@ public record NodeConfigs(BrokerSettings file, Map<String, String> own, Map<Stri
                 .toList();
     }
 
-    /** What Kafka's brokers have besides, for tools that look for it. */
+    /** Settings that only Kafka's brokers have, reported for tools that expect them. */
     static List<ConfigValues> describeKafkaOnly() {
         return KafkaOnlyKeys.shown().stream()
                 .map(key -> new ConfigValues(
@@ -45,7 +45,7 @@ public record NodeConfigs(BrokerSettings file, Map<String, String> own, Map<Stri
                 .toList();
     }
 
-    /** What was set for all nodes. */
+    /** The dynamic cluster-wide settings. */
     List<ConfigValues> describeAllNodes() {
         List<ConfigValues> values = new ArrayList<>();
         for (ConfigKey key : BrokerConfigSchema.keys()) {

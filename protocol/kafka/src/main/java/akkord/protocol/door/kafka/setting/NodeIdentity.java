@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What Kafka keeps among a broker's settings and a node here is told otherwise: who it is and where. Tools read it there; it
- * cannot be set.
+ * Reports a node's id, folders, roles and addresses as read-only broker settings, where Kafka's tools look for them.
+ * Akkord configures them by other means.
  */
 final class NodeIdentity {
 

@@ -1,6 +1,6 @@
 package akkord.protocol.door.kafka.setting;
 
-/** The protocol's numbers of what has settings. */
+/** Kafka's codes for the types of configurable resources. */
 final class ResourceType {
 
     static final byte TOPIC = 2;

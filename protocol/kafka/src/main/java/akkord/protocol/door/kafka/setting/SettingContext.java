@@ -21,7 +21,7 @@ public interface SettingContext extends NodeState {
         return true;
     }
 
-    /** Where the listeners are bound, whichever settings or flags have said so. Empty: not known. */
+    /** The addresses that the listeners are actually bound to; empty if unknown. */
     default List<ListenerAddress> boundListeners() {
         return List.of();
     }
@@ -29,7 +29,7 @@ public interface SettingContext extends NodeState {
     /** Where the logs are. */
     LogFolders logFolders();
 
-    /** Of this node, for tools that list and set them. */
+    /** This node's loggers, for tools that list and set log levels. */
     default NodeLoggers loggers() {
         return NodeLoggers.NONE;
     }

@@ -21,7 +21,7 @@ public final class TopicConfigs {
                 .toList();
     }
 
-    /** As the answer to the topic's creation shows them. */
+    /** The topic's settings for a CreateTopics response. */
     public static List<CreatableTopicConfigs> created(Map<String, String> topic, NodeConfigs node) {
         return describe(topic, node).stream()
                 .map(values -> new CreatableTopicConfigs()
@@ -43,7 +43,7 @@ public final class TopicConfigs {
         return given;
     }
 
-    /** Where several settings of a node stand for one (hours, minutes), what they come to. */
+    /** The node's values for a topic setting. Resolves alternatives in other units (hours, minutes) to one value. */
     private static List<Given> inherited(ConfigKey key, ConfigKey broker, NodeConfigs node) {
         List<Given> values = node.given(broker);
         if (values.get(0).value() != null) return values;

@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterS
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Sets where a share group without members goes on. */
+/** Sets the start offsets of an empty share group. */
 final class AlterShareGroupOffsetsHandler implements RequestHandler<AlterShareGroupOffsetsRequestData> {
 
     private final ShareContext context;
@@ -47,7 +47,10 @@ final class AlterShareGroupOffsetsHandler implements RequestHandler<AlterShareGr
         else set(call, request.groupId(), starts, image.version(), places, response);
     }
 
-    /** What can be set goes into {@code starts}, with its place in the answer; why the rest cannot is said at once. */
+    /**
+     * Collects valid partitions in {@code starts} and their response entries in {@code places}; sets errors for the
+     * rest.
+     */
     private static AlterShareGroupOffsetsResponseTopic sort(
             AlterShareGroupOffsetsRequestTopic asked,
             @Nullable TopicImage topic,

@@ -3,7 +3,7 @@ package akkord.protocol.door.kafka.share;
 import akkord.protocol.config.GroupConfig;
 import akkord.protocol.config.GroupConfigs;
 
-/** Share groups as their own settings have them, and where they have none, the node's. */
+/** Reads a share group's settings, falling back to the node's defaults. */
 final class ConfiguredShareGroups implements ShareGroups {
 
     private static final byte READ_UNCOMMITTED = 0;

@@ -7,7 +7,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** The first batches of a slice; closes it. @param length up to the end of one of its batches. Bytes */
+/**
+ * The first batches of a slice. Closing it closes the whole slice.
+ *
+ * @param length in bytes; ends at a batch boundary
+ */
 record CutSlice(LogSlice whole, int length) implements LogSlice {
 
     static LogSlice of(LogSlice whole, int length) {

@@ -29,7 +29,7 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.Delet
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Forgets where a share group without members stands in some topics. */
+/** Deletes an empty share group's offsets for some topics. */
 final class DeleteShareGroupOffsetsHandler implements RequestHandler<DeleteShareGroupOffsetsRequestData> {
 
     private final ShareContext context;

@@ -33,7 +33,7 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells where share groups stand in each partition, and how many records they have yet to be done with. */
+/** Reports the start offset and lag of share groups for each partition. */
 final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeShareGroupOffsetsRequestData> {
 
     private static final long NOT_KNOWN = -1;
@@ -64,7 +64,7 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
                 .exceptionally(failure -> answer.setErrorCode(Coordinators.code(failure)));
     }
 
-    /** As Kafka does, of a group that is not there nothing is known, and that is no error. */
+    /** As in Kafka, an unknown group has no offsets and is not an error. */
     private CompletionStage<DescribeShareGroupOffsetsResponseGroup> fill(
             DescribeShareGroupOffsetsResponseGroup answer,
             DescribeShareGroupOffsetsRequestGroup group,
@@ -153,7 +153,7 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
                 .setLag(lag(stand.state(), new TopicPartition(topic.name(), number), topic.id()));
     }
 
-    /** As far as a replica of this node knows; without one it is not known here. */
+    /** The lag by the local replica's high watermark; unknown without a local replica. */
     private long lag(State state, TopicPartition partition, TopicId topic) {
         LocalPartition local = context.partitions().find(partition);
         if (local == null) return NOT_KNOWN;

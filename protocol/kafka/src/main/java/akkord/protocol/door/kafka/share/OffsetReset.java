@@ -9,7 +9,7 @@ sealed interface OffsetReset {
 
     String BY_DURATION = "by_duration:";
 
-    /** As the setting has it, which was checked. */
+    /** Parses the setting's value, which has already been validated. */
     static OffsetReset of(String text) {
         if (text.startsWith(BY_DURATION)) return new ByDuration(Duration.parse(text.substring(BY_DURATION.length())));
         return text.equals("earliest") ? new Earliest() : new Latest();

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ShareAcknowledgeResponseData.PartitionDat
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A member of a share group says what has become of the records it was given, without asking for more. */
+/** Handles ShareAcknowledge: acknowledges records without fetching more. */
 final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRequestData> {
 
     private final ShareDoor door;
@@ -54,7 +54,7 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
 
     private void acknowledge(Call call, ShareAcknowledgeRequestData request, ShareSession session) {
         boolean ends = request.shareSessionEpoch() == ShareFetchPlan.EPOCH_FINAL;
-        // What its member waits for is not to be acquired for a session that ends now.
+        // // End the member's waiting fetch, so that it acquires nothing for a closing session.
         if (ends) call.hurryEarlier();
         door.acknowledging()
                 .acknowledge(
@@ -108,7 +108,7 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
         return topic;
     }
 
-    /** Where the member should go instead (KIP-951). */
+    /** Adds a leader hint (KIP-951). */
     private void tellLeader(Call call, ShareAcknowledgeResponseData response, PartitionKey key, PartitionData data) {
         door.current()
                 .find(call.listener(), key.topic(), key.id(), key.partition())

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the keepers what a member acknowledges, and says of each partition what has come of it. */
+/** Sends a member's acknowledgements to the share-partition keepers and collects the outcome for each partition. */
 final class ShareAcknowledging {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShareAcknowledging.class);
@@ -28,7 +28,7 @@ final class ShareAcknowledging {
     private final Leaders leaders;
     private final ShareKeepers keepers;
 
-    /** @param message null where all is well */
+    /** @param message null on success */
     record Outcome(Errors error, @Nullable String message) {
 
         static final Outcome DONE = new Outcome(Errors.NONE, null);
@@ -53,9 +53,9 @@ final class ShareAcknowledging {
     }
 
     /**
-     * Never fails; one partition's trouble is its own.
+     * Never fails: errors are reported for each partition.
      *
-     * @param batches of each partition, as they came
+     * @param batches by partition, in request order
      */
     CompletionStage<Map<PartitionKey, Outcome>> acknowledge(
             ShareMember member, Map<PartitionKey, List<AckBatch>> batches, AckRules rules, Predicate<String> readable) {

@@ -5,7 +5,7 @@ import akkord.protocol.door.kafka.handler.CurrentLeaders;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.share.ShareKeepers;
 
-/** What the request kinds of share groups' data path have in common on a node. */
+/** The node-wide state that ShareFetch and ShareAcknowledge share. */
 record ShareDoor(
         ShareSessions sessions,
         ShareEndings endings,

@@ -8,7 +8,7 @@ import akkord.protocol.share.ShareKey;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 
-/** Ends share sessions: when their members say so, and when their connections close. Others get what they held. */
+/** Ends share sessions, on request or when their connection closes, and releases their records. */
 final class ShareEndings {
 
     private static final AttributeKey<Boolean> IS_WATCHED = AttributeKey.valueOf(ShareEndings.class, "isWatched");
@@ -23,7 +23,7 @@ final class ShareEndings {
         this.keepers = keepers;
     }
 
-    /** A session was opened on this connection. Event loop. */
+    /** Ends this connection's sessions when it closes. Event loop only. */
     void watch(Call call) {
         Attribute<Boolean> watched = call.ofConnection().attr(IS_WATCHED);
         if (watched.getAndSet(true) != null) return;
@@ -31,12 +31,12 @@ final class ShareEndings {
         call.onConnectionClosed(() -> sessions.of(connection).forEach(this::end));
     }
 
-    /** What the member has acknowledged stays so. */
+    /** Closes the session and releases its unacknowledged records. */
     void end(ShareSession session) {
         if (!sessions.close(session)) return;
         String member = session.member().id();
         for (PartitionKey key : session.held()) {
-            // What is led elsewhere by now the member may have anew, from there.
+            // // The member may since have acquired records through the partition's new leader.
             if (!(leaders.find(key, Leaders.ANY_EPOCH) instanceof Leaders.Found.Leader)) continue;
             ShareKey share = session.member().share(key);
             keepers.releaseAll(member, share);

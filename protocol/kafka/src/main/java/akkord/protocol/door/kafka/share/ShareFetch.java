@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One share fetch: acquires what there is, or waits until there are new records, or others have given some up. Who
- * wakes and finds that others were faster waits on. Event loop of its connection.
+ * One share fetch. Acquires available records, or waits until records are appended or released. Keeps waiting if other
+ * members acquire them first. Runs on its connection's event loop.
  */
 final class ShareFetch {
 
@@ -34,7 +34,7 @@ final class ShareFetch {
     private boolean gaveBack;
     private boolean hurried;
 
-    /** @param onDone takes over what was read; also of a fetch that nobody waits for any more */
+    /** @param onDone takes ownership of the round's reads, even if the fetch was abandoned */
     ShareFetch(
             Call call,
             ShareReader reader,
@@ -97,11 +97,11 @@ final class ShareFetch {
 
     private void await(ShareFetchRound round, PendingFetch more) {
         for (ShareFetchRound.KeeperRequest asked : round.led()) terms.bytes().await(more, asked.leader());
-        // What was given back is available, and not enough.
+        // // Skip partitions whose records this round released: they are available, but too few.
         round.nothing().forEach(this::awaitAvailable);
     }
 
-    /** Its keeper is told once; it does not matter in which of its waits the fetch hears of it. */
+    /** Registers with the keeper only once; its notification wakes whichever wait is current. */
     private void awaitAvailable(ShareFetchRound.KeeperRequest asked) {
         if (!awaited.add(asked.key())) return;
         reader.shares()
@@ -119,7 +119,7 @@ final class ShareFetch {
         wait.end();
     }
 
-    /** What has come up to the end of its time would have been told. */
+    /** Skips the read after a timeout, unless records were released: new records would have woken the fetch. */
     private void readAgain() {
         if (hurried || (wait.isOver() && !gaveBack)) onRound(newRound());
         else readRound();

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Makes the answer of a share fetch: what was acquired, and what has come of what was acknowledged. */
+/** Builds a ShareFetch response from the acquired records and the outcomes of the acknowledgements. */
 final class ShareFetchAnswer {
 
     private final Call call;
@@ -25,7 +25,7 @@ final class ShareFetchAnswer {
         response.setAcquisitionLockTimeoutMs(lockMillis);
     }
 
-    /** Takes over what {@code round} holds, also when it throws. */
+    /** Takes ownership of {@code round}'s reads, even if it throws. */
     void send(ShareFetchRound round, Map<PartitionKey, ShareAcknowledging.Outcome> acknowledged) {
         try {
             if (round.isBroken()) response.setErrorCode(Errors.UNKNOWN_SERVER_ERROR.code());
@@ -67,7 +67,7 @@ final class ShareFetchAnswer {
         return error == Errors.NOT_LEADER_OR_FOLLOWER.code() || error == Errors.FENCED_LEADER_EPOCH.code();
     }
 
-    /** Where the member should go instead (KIP-951). */
+    /** Adds a leader hint (KIP-951). */
     private void tellLeader(PartitionKey key, PartitionData data) {
         current.find(call.listener(), key.topic(), key.id(), key.partition()).ifPresent(leader -> {
             data.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());

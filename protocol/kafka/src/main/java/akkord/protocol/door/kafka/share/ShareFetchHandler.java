@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A member of a share group acknowledges what it had and acquires more, of the partitions that this node leads. */
+/** Handles ShareFetch: applies a member's acknowledgements and acquires records of partitions that this node leads. */
 final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShareFetchHandler.class);
@@ -40,7 +40,7 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
             refuse(call, Errors.INVALID_REQUEST, problem);
             return;
         }
-        // What its member waits for is not to be acquired for a session that ends now.
+        // // End the member's waiting fetch, so that it acquires nothing for a closing session.
         if (request.shareSessionEpoch() == ShareFetchPlan.EPOCH_FINAL) call.hurryEarlier();
         ShareMember member = new ShareMember(request.groupId(), request.memberId());
         ShareFetchPlan plan = ShareFetchPlan.of(request, member, call.ofConnection(), door.sessions());
@@ -64,7 +64,7 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
         call.answer(new ShareFetchResponseData().setErrorCode(error.code()).setErrorMessage(message));
     }
 
-    /** A member without a session tries again at once: it waits as it would for records. */
+    /** Delays the error by the request's maximum wait, because the client retries immediately. */
     private static void refuseLate(Call call, ShareFetchRequestData request) {
         Errors error = Errors.SHARE_SESSION_LIMIT_REACHED;
         Future<?> later = call.eventLoop()

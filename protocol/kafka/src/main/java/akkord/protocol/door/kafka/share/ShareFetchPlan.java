@@ -13,15 +13,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one share fetch comes to, once its session is looked up.
+ * The result of looking up a share fetch's session.
  *
- * @param error of the session; then there is none
- * @param targets to acquire records of, in turn
+ * @param error the session error; unless NONE, {@code session} is null
+ * @param targets the partitions to acquire from, in order
  */
 record ShareFetchPlan(Errors error, @Nullable ShareSession session, List<PartitionKey> targets) {
 
     static final int EPOCH_NEW = 0;
-    /** Closes the session: what it acknowledges counts, the rest of what its member has is for others. */
+    /** Closes the session: applies the request's acknowledgements and releases the member's other records. */
     static final int EPOCH_FINAL = -1;
 
     static ShareFetchPlan of(

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes once through the partitions of a share fetch: their keepers say what the member acquires, and that is read. One
- * keeper is asked first, then two, then four, so that a session of many partitions neither takes long nor acquires much
- * more than it can send. Event loop. What was acquired and the slices that were opened belong to whoever takes the reads.
+ * One pass over the partitions of a share fetch: acquires records from their keepers and reads them. Asks one keeper
+ * first, then two, then four, so that a session of many partitions neither takes long nor acquires much more than it
+ * can send. Event loop only. The caller that takes the reads owns the acquired records and open slices.
  */
 final class ShareFetchRound {
 
@@ -35,7 +35,7 @@ final class ShareFetchRound {
 
     private static final int ASKED_AT_ONCE_MAX = 64;
 
-    /** So often keepers are asked again at once because what was acquired is nobody's, as aborted records are. */
+    /** The most immediate retries after acquiring only undeliverable offsets, such as aborted records. */
     private static final int PASSED_OVER_MAX = 100;
 
     private final Call call;
@@ -58,7 +58,7 @@ final class ShareFetchRound {
     /** One partition's part of the answer. */
     record Read(PartitionKey key, ShareKey share, PartitionData data) {}
 
-    /** A keeper that was asked, and what its leader could show then. */
+    /** An acquire request to a keeper, with the log range that was readable when it was sent. */
     record KeeperRequest(
             PartitionKey key,
             ShareKey share,
@@ -66,7 +66,7 @@ final class ShareFetchRound {
             ReadableLog readable,
             CompletableFuture<Acquired> reply) {}
 
-    /** What was asked for besides, because it is sent anyway. */
+    /** An acquire request for the rest of a batch that is sent anyway. */
     private record Rest(Read read, CompletableFuture<Acquired> reply) {}
 
     ShareFetchRound(Call call, ShareReader reader, ShareSession session, ShareTerms terms, List<PartitionKey> targets) {
@@ -99,18 +99,20 @@ final class ShareFetchRound {
         return broken || targets.isEmpty() || isFull() || isInVain();
     }
 
-    /** Whether nobody would take what it acquires. */
+    /** Whether the client is gone or the session is closed. */
     private boolean isInVain() {
         return call.isAbandoned() || session.isClosed();
     }
 
-    /** Whether there is no room for more, however much there may be. */
+    /** Whether the record limit or the byte limit is reached. */
     boolean isFull() {
         return records >= terms.recordsMax()
                 || (bytes > 0 && bytes >= terms.bytes().bytesMax());
     }
 
-    /** False when all has been said at once: so many partitions that are led elsewhere must not become so many calls. */
+    /**
+     * Asks the next keepers. False if they all replied synchronously: the caller then loops, to avoid deep recursion.
+     */
     private boolean wave(Runnable onDone) {
         List<KeeperRequest> asked = askNext();
         CompletableFuture<Void> all =
@@ -131,7 +133,7 @@ final class ShareFetchRound {
         return asked;
     }
 
-    /** Whether there is more to come of what was asked. */
+    /** Reads the acquired records. Returns whether follow-up acquire requests are pending. */
     private boolean take(List<KeeperRequest> asked, Runnable onDone) {
         List<Rest> rests = new ArrayList<>();
         try {
@@ -179,7 +181,7 @@ final class ShareFetchRound {
         try {
             call.eventLoop().execute(action);
         } catch (RejectedExecutionException stopped) {
-            // The door is closed and its connections with it: nobody waits for these records.
+            // // The door and its connections are closed, so release the records.
             for (KeeperRequest each : asked) giveBack(each);
             call.hangUp("the node stops");
         }
@@ -192,7 +194,7 @@ final class ShareFetchRound {
 
     private void take(KeeperRequest asked, List<Rest> rests) {
         if (asked.reply().isCompletedExceptionally()) {
-            // Its keeper moves, or its node is gone: there will be one again.
+            // // The keeper is moving or its node is down; it will be restarted.
             nothing.add(asked);
             return;
         }
@@ -266,12 +268,12 @@ final class ShareFetchRound {
         return reads;
     }
 
-    /** Those that this node leads. */
+    /** The keeper requests for partitions that this node leads. */
     List<KeeperRequest> led() {
         return led;
     }
 
-    /** Of these, those that had nothing for the member, or could not say. */
+    /** The keeper requests that acquired nothing deliverable or failed with a retriable error. */
     List<KeeperRequest> nothing() {
         return nothing;
     }
@@ -280,27 +282,27 @@ final class ShareFetchRound {
         return bytes;
     }
 
-    /** Whether more was there than could be read: it would be no more after a wait. */
+    /** Whether a read stopped before the end of the available records, so that waiting would not return more. */
     boolean isCutShort() {
         return cutShort;
     }
 
-    /** How long the member has for what it was given, as a keeper said it; 0 when none did. */
+    /** The acquisition lock timeout that the keepers reported; 0 if none replied. */
     int lockMillis() {
         return lockMillis;
     }
 
-    /** Whether a partition has something to say that should not wait. */
+    /** Whether there is an error to return without waiting. */
     boolean hasFailed() {
         return failed || broken;
     }
 
-    /** Whether something unexpected happened; then there are no reads. */
+    /** Whether the round failed with an exception; it then has no reads. */
     boolean isBroken() {
         return broken;
     }
 
-    /** Closes what was opened, and gives back what was acquired; the reads are not to be used any more. */
+    /** Closes the slices and releases the acquired records. The reads must not be used afterwards. */
     void discard() {
         for (Read read : reads) {
             if (read.data().records() instanceof SliceRecords slice) slice.close();

@@ -24,7 +24,7 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Shows share groups with what each member reads. Groups of other types are not found. */
+/** Describes share groups and their members' assignments. Groups of other types are reported as not found. */
 final class ShareGroupDescribeHandler implements RequestHandler<ShareGroupDescribeRequestData> {
 
     private final ShareContext context;
@@ -78,7 +78,7 @@ final class ShareGroupDescribeHandler implements RequestHandler<ShareGroupDescri
         Assignment assignment = new Assignment();
         for (TopicIdPartitions each : assigned) {
             Optional<TopicImage> topic = image.topic(each.topic());
-            // one that is no more has no name to be shown by
+            // // Skip deleted topics: their names are unknown.
             topic.ifPresent(known -> assignment
                     .topicPartitions()
                     .add(new TopicPartitions()

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPart
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a share group (KIP-932) joins, is there, or leaves, and hears what it is to read. */
+/** Handles ShareGroupHeartbeat (KIP-932): a member joins, stays alive or leaves, and receives its assignment. */
 final class ShareGroupHeartbeatHandler implements RequestHandler<ShareGroupHeartbeatRequestData> {
 
     private final ShareContext context;
@@ -36,7 +36,7 @@ final class ShareGroupHeartbeatHandler implements RequestHandler<ShareGroupHeart
         else ask(call, request);
     }
 
-    /** What no group could make sense of. */
+    /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(ShareGroupHeartbeatRequestData request) {
         if (!Coordinators.isName(request.groupId(), true)) return "a group's name must not be empty or very long";
         if (request.memberId().isBlank()) return "a member must say its id";

@@ -1,9 +1,9 @@
 package akkord.protocol.door.kafka.share;
 
-/** What the settings of share groups say to those who read for them. */
+/** The share group settings that the fetch path needs. */
 interface ShareGroups {
 
-    /** As they are now; of a group without settings of its own, the defaults. */
+    /** The group's current settings, or the defaults if it has none. */
     Settings settings(String group);
 
     /**

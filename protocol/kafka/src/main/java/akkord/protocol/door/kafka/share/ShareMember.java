@@ -11,14 +11,14 @@ record ShareMember(String group, String id) {
     /** A UUID as text; clients choose it. */
     private static final int ID_LENGTH_MAX = 36;
 
-    /** Why nobody of that name can have a session; null when somebody can. */
+    /** Why the group id or member id is invalid, or null. */
     static @Nullable String problem(@Nullable String group, @Nullable String id) {
         if (group == null) return "Invalid group id in the request.";
         if (id == null || id.isEmpty() || id.length() > ID_LENGTH_MAX) return "Invalid member id in the request.";
         return null;
     }
 
-    /** What its group reads of a partition. */
+    /** The share-partition of this member's group for {@code partition}. */
     ShareKey share(PartitionKey partition) {
         return new ShareKey(group, new TopicIdPartition(partition.id(), partition.partition()));
     }

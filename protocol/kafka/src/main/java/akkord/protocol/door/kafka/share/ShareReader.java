@@ -44,7 +44,7 @@ final class ShareReader {
         return keepers.access();
     }
 
-    /** Whether it is over in a moment, so that a member need not hear of it. */
+    /** Whether the error is retriable, and so need not be reported to the member. */
     static boolean passes(Errors error) {
         return error.exception() instanceof RetriableException;
     }
@@ -56,7 +56,7 @@ final class ShareReader {
         return keepers.acquire(member.id(), share, readable, recordsMax, from);
     }
 
-    /** As the group's settings have it. */
+    /** Finds the start offset by the group's {@code share.auto.offset.reset}. */
     private record Beginning(OffsetReset reset, Leaders.Found.Leader leader, ReadableLog readable)
             implements ShareKeepers.Beginning {
 
@@ -71,7 +71,7 @@ final class ShareReader {
             return CompletableFuture.completedFuture(known == Acquire.UNKNOWN ? search() : known);
         }
 
-        /** By time; this once the log is searched. */
+        /** Searches the log by timestamp. Needed only once for a share-partition. */
         private long search() {
             LogAnswer<Optional<TimestampedOffset>> answer = leader.ask(() ->
                     leader.log().firstAtOrAfter(reset.timestampMillis(System.currentTimeMillis()), readable.end()));
@@ -81,7 +81,7 @@ final class ShareReader {
         }
     }
 
-    /** What of a batch that the member is sent nobody has. */
+    /** Acquires the remaining available records of a batch that is being sent to the member. */
     CompletableFuture<Acquired> acquireRest(ShareMember member, ShareKey share, OffsetRange rest) {
         return keepers.acquireRest(member.id(), share, rest);
     }
@@ -94,7 +94,7 @@ final class ShareReader {
         keepers.giveBackAll(member.id(), share, ranges);
     }
 
-    /** Reads what was acquired; what cannot be delivered is given back or, where there is nothing, done with. */
+    /** Reads the acquired records. Releases those that cannot be delivered, and settles offsets that hold no record. */
     Outcome read(
             ShareMember member,
             ShareFetchRound.KeeperRequest asked,
@@ -114,7 +114,7 @@ final class ShareReader {
             return new Outcome(Errors.NONE, slice);
         }
         giveBackAll(member, asked.share(), ranges);
-        // The log begins later than a moment ago: the keeper hears of that next time.
+        // // The log start offset has just advanced; the next acquire request passes it to the keeper.
         boolean isDeleted = answer instanceof LogAnswer.OutOfRange;
         return new Outcome(isDeleted ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR, null);
     }

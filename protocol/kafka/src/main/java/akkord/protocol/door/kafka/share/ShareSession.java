@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a member of a share group fetches of this node again and again (KIP-932): it says only what changes. A partition
- * that gave records goes to the end, so that all have their turn. Guarded by itself: nothing forbids a member to use
- * its session on two connections.
+ * A share session (KIP-932): the partitions that a member fetches from this node, so that its requests list only
+ * changes. A partition that returned records moves to the end, for fairness. Synchronized, because a member may use its
+ * session on two connections.
  */
 final class ShareSession {
 
@@ -37,7 +37,7 @@ final class ShareSession {
         return connection.equals(some);
     }
 
-    /** Takes the request with {@code epoch}; false, and nothing changed, if that is not the next one. */
+    /** Applies the request with {@code epoch}. Returns false and changes nothing if that is not the next epoch. */
     synchronized boolean advance(int epoch, Collection<PartitionKey> wanted, Collection<PartitionKey> forgotten) {
         if (epoch != nextEpoch) return false;
         nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
@@ -50,18 +50,21 @@ final class ShareSession {
         return new ArrayList<>(partitions);
     }
 
-    /** {@code key} gave records: others come first next time, and what is not acknowledged is released in the end. */
+    /**
+     * Notes that {@code key} returned records: it moves to the end, and its unacknowledged records are released when
+     * the session ends.
+     */
     synchronized void gave(PartitionKey key) {
         gave.add(key);
         if (partitions.remove(key)) partitions.add(key);
     }
 
-    /** Of which partitions its member may have records, also of those it fetches no more. */
+    /** The partitions in which the member may hold records, including those it no longer fetches. */
     synchronized List<PartitionKey> held() {
         return List.copyOf(gave);
     }
 
-    /** Takes the place of the member's {@code former} one, whose records the member still has. */
+    /** Closes and replaces the member's {@code former} session. The member keeps its acquired records. */
     void follow(ShareSession former) {
         former.close();
         List<PartitionKey> held = former.held();
@@ -74,7 +77,7 @@ final class ShareSession {
         return closed;
     }
 
-    /** Nothing is to be acquired for it any more. */
+    /** Stops further acquisitions for this session. */
     synchronized void close() {
         closed = true;
     }

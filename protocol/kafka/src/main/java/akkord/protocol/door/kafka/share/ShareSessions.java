@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The share sessions of a node, at most so many. None makes way for another: a member that holds records must be able to
- * acknowledge them. A session ends when its member says so or its connection does.
+ * A node's share sessions, limited in number. None is evicted, because a member that holds records must be able to
+ * acknowledge them. A session ends on request or when its connection closes.
  */
 final class ShareSessions {
 
@@ -23,8 +23,8 @@ final class ShareSessions {
     }
 
     /**
-     * Instead of the one its member has had, whose records stay the member's; false when there is no room. Then that
-     * one has ended all the same.
+     * Opens a session, replacing the member's former one; the member keeps its records. Returns false if the limit is
+     * reached, in which case the former session is closed anyway.
      */
     synchronized boolean open(ShareSession session) {
         ShareSession former = sessions.remove(session.member());
@@ -34,13 +34,13 @@ final class ShareSessions {
         return true;
     }
 
-    /** False when it has ended before, or another has taken its place. */
+    /** Returns false if the session was already closed or replaced. */
     synchronized boolean close(ShareSession session) {
         session.close();
         return sessions.remove(session.member(), session);
     }
 
-    /** Those that were opened on {@code connection}. */
+    /** The sessions that were opened on {@code connection}. */
     synchronized List<ShareSession> of(Object connection) {
         return sessions.values().stream()
                 .filter(session -> session.isOf(connection))

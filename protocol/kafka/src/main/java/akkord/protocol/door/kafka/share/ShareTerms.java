@@ -4,11 +4,11 @@ import akkord.protocol.door.kafka.fetch.FetchTerms;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 
 /**
- * What a share fetch asks of all its partitions together.
+ * The limits of a share fetch, over all its partitions.
  *
- * @param bytes how much, and how long it may wait for it
- * @param recordsMax offsets to acquire
- * @param strict not one more; else the batch that holds the last one may be acquired to its end (KIP-1206)
+ * @param bytes the byte limits and the maximum wait
+ * @param recordsMax the most offsets to acquire
+ * @param strict whether {@code recordsMax} is exact; otherwise the last batch may be acquired to its end (KIP-1206)
  */
 record ShareTerms(FetchTerms bytes, int recordsMax, boolean strict) {
 

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through the batches of a slice by their headers, several at a time where batches are small. One at a time in a thread. */
+/**
+ * Iterates over the batch headers of a slice, reading several at once if batches are small. Uses a thread-local buffer,
+ * so a thread may use only one instance at a time.
+ */
 final class SliceBatches {
 
     private static final int CHUNK_BYTES = 4096;

@@ -1,6 +1,6 @@
 /**
- * Share groups (KIP-932): their members, their records, and where they stand.
- * {@link ShareRequests} has the rows of the request table.
+ * Share groups (KIP-932): membership, fetches, acknowledgements and offsets. {@link ShareRequests} has the rows of the
+ * request table.
  */
 @NullMarked
 package akkord.protocol.door.kafka.share;

@@ -22,7 +22,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.R
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Moves partitions to other nodes, or calls such moves off (KIP-455). Each partition is answered for itself. */
+/** Starts or cancels partition reassignments (KIP-455). Each partition has its own result. */
 final class AlterPartitionReassignmentsHandler implements RequestHandler<AlterPartitionReassignmentsRequestData> {
 
     private final TopicContext context;

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Makes topics that a client asks about and that do not exist. */
+/** Creates the missing topics that a Metadata request names. */
 final class AutoCreation {
 
     private static final int DEFAULT = -1;
@@ -36,7 +36,7 @@ final class AutoCreation {
         return byClient && context.settings().autoCreateTopics();
     }
 
-    /** Completes when they serve, with why those that are still missing could not be made. */
+    /** Completes when the new topics are ready, with the errors of those that could not be created. */
     CompletionStage<Map<String, Errors>> create(List<String> names, Rights rights, EventExecutor timer) {
         Map<String, Errors> failures = new HashMap<>();
         for (String name : names)
@@ -68,7 +68,7 @@ final class AutoCreation {
         return readiness.await(version, names, METADATA_TIMEOUT_MILLIS, timer).thenApply(done -> failures);
     }
 
-    /** Someone else may have made it in the meantime: then the client looks again. */
+    /** If the topic was created concurrently, a retriable error makes the client ask again. */
     private static Errors error(ErrorCode code) {
         return code == ErrorCode.TOPIC_ALREADY_EXISTS ? Errors.LEADER_NOT_AVAILABLE : Errors.forCode(code.number());
     }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartiti
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
 
-/** Adds partitions to topics, and answers when they serve. */
+/** Adds partitions to topics, and responds when they are ready. */
 final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRequestData> {
 
     private final TopicContext context;

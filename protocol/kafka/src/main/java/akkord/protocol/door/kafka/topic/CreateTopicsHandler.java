@@ -33,7 +33,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.jspecify.annotations.Nullable;
 
-/** Makes topics, and answers when they serve. */
+/** Creates topics, and responds when they are ready. */
 final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestData> {
 
     private static final int DEFAULT = -1;

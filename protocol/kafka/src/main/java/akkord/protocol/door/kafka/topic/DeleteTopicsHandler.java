@@ -22,7 +22,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Deletes topics, by name or by id, and answers when this node knows. */
+/** Deletes topics by name or id, and responds when this node's metadata shows the deletion. */
 final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequestData> {
 
     private static final int STATES_FROM = 6;

@@ -25,7 +25,7 @@ final class DeletionNames {
         this.once = refs.stream().distinct().filter(ref -> !isNamedToo(ref)).toList();
     }
 
-    /** Each of them once, in the order of the request; without ids of topics that it names as well. */
+    /** The distinct topics in request order, without the ids of topics that are also given by name. */
     List<TopicRef> once() {
         return once;
     }
@@ -38,7 +38,7 @@ final class DeletionNames {
                 .isPresent();
     }
 
-    /** Why it cannot be asked of the controller; null: it can. */
+    /** Why the deletion is refused before it reaches the controller, or null. */
     @Nullable
     Refusal problem(TopicRef ref, int timeoutMillis) {
         String name = ref.name();

@@ -61,7 +61,7 @@ final class ElectLeadersHandler implements RequestHandler<ElectLeadersRequestDat
         return partitions.stream().distinct().toList();
     }
 
-    /** Who asked for all wants to hear where something was to be done. */
+    /** A request for all partitions omits those that needed no election. */
     private static ElectLeadersResponseData answer(List<PartitionResult> outcomes, boolean all) {
         Map<String, ReplicaElectionResult> topics = new LinkedHashMap<>();
         for (PartitionResult outcome : outcomes) {

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
 
-/** The moves of partitions that are under way; of what is not, or is not known, nothing is said. */
+/** Lists ongoing reassignments. Omits unknown partitions and those that are not being reassigned. */
 final class ListPartitionReassignmentsHandler implements RequestHandler<ListPartitionReassignmentsRequestData> {
 
     private final TopicContext context;
@@ -42,7 +42,10 @@ final class ListPartitionReassignmentsHandler implements RequestHandler<ListPart
         call.answer(response);
     }
 
-    /** Kafka's tool neither begins a reassignment nor lifts its throttles while it sees another: the balancer must not be in its way. */
+    /**
+     * Hides the balancer's moves: Kafka's tool neither starts a reassignment nor lifts its throttles while it sees
+     * another.
+     */
     private static IntStream ofOperators(TopicImage topic) {
         return IntStream.range(0, topic.partitions().size())
                 .filter(number -> !topic.partitions().get(number).balancing());

@@ -24,7 +24,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBrok
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Says which nodes there are and who leads what; makes topics that are asked for and missing, if configured so. */
+/** Handles Metadata: returns the nodes and partition leaders, and creates missing topics if configured to. */
 final class MetadataHandler implements RequestHandler<MetadataRequestData> {
 
     private static final int EMPTY_MEANS_ALL_UNTIL = 0;
@@ -81,7 +81,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
         return topics;
     }
 
-    /** Each topic once, however often it is named: its partitions would be told over and over. */
+    /** Describes each topic once, even if the request repeats it. */
     private List<MetadataResponseTopic> asked(Call call, MetadataRequestData request, Map<String, Errors> failures) {
         MetadataImage image = context.metadata().image();
         List<MetadataResponseTopic> topics = new ArrayList<>();
@@ -102,7 +102,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
                 Operations.narrowed(topic.topicAuthorizedOperations(), call.rights(), Resource.topic(topic.name())));
     }
 
-    /** Repeats what was asked: no name for an id, and for a name not whether the topic exists. */
+    /** Echoes only the request, so it reveals neither the name for an id nor whether a named topic exists. */
     private static MetadataResponseTopic denied(MetadataRequestTopic asked) {
         return new MetadataResponseTopic()
                 .setName(isById(asked) ? null : asked.name())
@@ -121,7 +121,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
                 .setControllerId(image.controllerNode())
                 .setClusterAuthorizedOperations(
                         Operations.onCluster(request.includeClusterAuthorizedOperations(), call.rights()));
-        // A client that is sent to a frozen node waits there for nothing; that this one answers, it sees.
+        // // Omit nodes that do not serve: a client would hang on a frozen one. This node evidently responds.
         for (NodeImage node : new TreeMap<>(image.nodes()).values())
             if (node.status().serves() || node.id() == context.nodeId())
                 node.listener(call.listener())
@@ -132,7 +132,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
         call.answer(response);
     }
 
-    /** What a node leads that lacks the client's listener has no leader for that client. */
+    /** Reports no leader for the partitions of a node that lacks the client's listener. */
     private static void withoutLeader(Call call, NodeImage node, List<MetadataResponseTopic> topics) {
         Errors why =
                 call.version() >= LISTENER_NOT_FOUND_FROM ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE;

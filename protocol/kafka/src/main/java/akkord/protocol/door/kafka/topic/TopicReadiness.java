@@ -14,9 +14,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until new topics serve. A topic is made in two steps, the controller's decision and each replica's
- * opening of its log; a client that is told of the leader in between meets refusals, and an idempotent producer
- * can lose its place for minutes.
+ * Waits until new topics are ready. A topic is created in two steps: the controller decides, then each replica opens
+ * its log. A client that learns of the leader in between gets errors, and an idempotent producer can lose its sequence
+ * for minutes.
  */
 final class TopicReadiness {
 

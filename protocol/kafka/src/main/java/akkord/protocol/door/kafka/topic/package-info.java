@@ -1,6 +1,6 @@
 /**
- * Topics and their partitions: made, described, moved, emptied, deleted.
- * {@link TopicRequests} has the rows of the request table.
+ * Requests that create, describe, reassign, truncate and delete topics and partitions. {@link TopicRequests} has the
+ * rows of the request table.
  */
 @NullMarked
 package akkord.protocol.door.kafka.topic;
