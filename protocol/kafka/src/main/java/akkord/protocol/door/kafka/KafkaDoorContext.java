@@ -10,7 +10,7 @@ import akkord.protocol.door.kafka.transaction.TransactionContext;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.quota.QuotaLedger;
 
-/** What the Kafka door needs of the node it belongs to; each kind of request sees its own part. */
+/** The node's services for the Kafka door. Each request kind sees only its part. */
 public interface KafkaDoorContext
         extends TransactionContext,
                 FetchContext,

@@ -10,7 +10,11 @@ import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.transaction.TransactionAccess;
 import java.util.function.Predicate;
 
-/** What backups need of their node. @param isCompacted by a topic's effective settings */
+/**
+ * The node's services for backups.
+ *
+ * @param isCompacted decides by a topic's effective settings
+ */
 public record BackupContext(
         int nodeId,
         MetadataCache metadata,

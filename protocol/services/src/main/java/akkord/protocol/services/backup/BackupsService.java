@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** The calls of backups. */
+/** The gRPC service {@code Backups}. */
 public final class BackupsService implements Backups {
 
     private static final int ALL_NODES = -1;

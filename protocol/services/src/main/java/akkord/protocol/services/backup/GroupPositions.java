@@ -26,7 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and sets where groups of every kind stand. A coordinator or keeper that does not answer fails the whole. */
+/**
+ * Reads and restores the offsets of groups of every type. Fails as a whole if a coordinator or keeper does not respond.
+ */
 final class GroupPositions {
 
     private static final int FROM_OUTSIDE = -1;
@@ -41,7 +43,7 @@ final class GroupPositions {
         this.context = context;
     }
 
-    /** Of the topics in {@code image}; also of groups that have nothing but settings. */
+    /** Reads all groups' offsets for the topics in {@code image}. Includes groups that have only settings. */
     CompletionStage<List<BackupGroup>> read(MetadataImage image) {
         int atATime = system.settings().config().getInt("akkord.backup.groups-at-a-time-max");
         return context.groups().list().thenCompose(listed -> {

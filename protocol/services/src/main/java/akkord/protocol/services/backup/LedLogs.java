@@ -96,7 +96,7 @@ final class LedLogs {
         }
     }
 
-    /** Checked here, so that the replica hears of damage and no backup holds any. */
+    /** Reads and validates batches, so that the replica learns of corruption and no backup contains any. */
     private ByteString batches(LogReader log, ReadBatchesRequest wanted) throws IOException {
         try (LogSlice slice = log.read(wanted.getOffset(), wanted.getBelow(), readBytesMax, true)) {
             ByteBuffer bytes = ByteBuffer.allocate(slice.length());

@@ -125,7 +125,9 @@ public final class BalanceService implements Balance {
         return balancer.ask(replyTo -> new DescribeBalance(drained, replyTo)).thenApply(BalancePlans::of);
     }
 
-    /** Refuses where older nodes may be in the cluster: they cannot read what would be sent. */
+    /**
+     * The current image. Refuses if the feature level allows older nodes, which cannot read the balancer's messages.
+     */
     private MetadataImage upgradedImage() {
         MetadataImage image = metadata.image();
         Feature.BALANCE.refusalAt(image.featureLevel()).ifPresent(BalanceService::refuse);

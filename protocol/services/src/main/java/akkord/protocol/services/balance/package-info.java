@@ -1,6 +1,4 @@
-/**
- * The gRPC service {@code Balance}. Knows the metadata, the controller and the way to the balancer.
- */
+/** The gRPC service {@code Balance}. Depends on the metadata, the controller and the balancer. */
 @NullMarked
 package akkord.protocol.services.balance;
 

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * What calls about the cluster and its folders need of their node.
+ * The node's services for calls about the cluster and its folders.
  *
- * @param version of the program
- * @param stopRisks by a node's id
+ * @param version Akkord's version
+ * @param stopRisks the risks of stopping a node, by its id
  */
 public record ClusterContext(
         int nodeId,

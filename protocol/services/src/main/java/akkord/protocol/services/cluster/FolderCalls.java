@@ -24,7 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a node says of its folders, and moves between them. */
+/** Describes this node's folders and moves replicas between them. */
 public final class FolderCalls {
 
     private static final Comparator<FolderReplica> BY_NAME =
@@ -114,7 +114,7 @@ public final class FolderCalls {
         replica.actor().tell(new MoveLog(folder.path()));
     }
 
-    /** Without their replicas. */
+    /** The disk usage of each folder, without its replicas. */
     public List<FolderUsage> disks() {
         return context.folders().all().stream()
                 .map(FolderCalls::disk)

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How refusals and faults look to a gRPC client: a status that fits and a sentence, never a stack. */
+/** Maps refusals and failures to gRPC statuses with a message, never with a stack trace. */
 public final class GrpcStatuses {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcStatuses.class);
@@ -131,7 +131,7 @@ public final class GrpcStatuses {
                 .build();
     }
 
-    /** What a call that failed has to say; a fault of ours becomes a log line and a short sentence. */
+    /** The refusal for a failed call. An unexpected exception is logged and reported with a generic message. */
     public static Refusal refusal(Throwable failure) {
         Throwable cause = cause(failure);
         if (cause instanceof RefusedException refused) return refused.refusal();
@@ -142,12 +142,12 @@ public final class GrpcStatuses {
         return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "the node failed to handle this; its log says why");
     }
 
-    /** How a whole call ends that failed. */
+    /** The trailers that end a failed call. */
     public static Trailers trailers(Throwable failure) {
         return new Trailers(status(cause(failure)));
     }
 
-    /** Of a failure of any service; a fault of ours is logged. */
+    /** The status for a failure of any service. An unexpected exception is logged. */
     public static Status of(Throwable failure) {
         return status(cause(failure));
     }
@@ -156,7 +156,7 @@ public final class GrpcStatuses {
         if (cause instanceof GrpcServiceException known) return known.status();
         if (cause instanceof StatusRuntimeException known) return known.getStatus();
         if (cause instanceof StatusException known) return known.getStatus();
-        // nobody is left to be told, and nothing is wrong
+        // // The client has closed the stream, which is not an error.
         if (cause instanceof PeerClosedStreamException) return Status.CANCELLED;
         if (cause instanceof MissingParameterException)
             return Status.INVALID_ARGUMENT.withDescription("the call has ended without its message");
@@ -168,12 +168,12 @@ public final class GrpcStatuses {
         return code(refusal.code()).toStatus().withDescription(refusal.message());
     }
 
-    /** What Akka gRPC throws has these words; the same exception from anywhere else is a fault of ours. */
+    /** Recognizes Akka gRPC's exception by its message; from anywhere else the same exception type is a bug. */
     private static boolean isUnknownCall(Throwable cause) {
         return String.valueOf(cause.getMessage()).startsWith("Not implemented: ");
     }
 
-    /** Without the wrappers of stages. */
+    /** Unwraps {@link CompletionException} and {@link ExecutionException}. */
     public static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)

@@ -29,7 +29,7 @@ public final class LocalLeaders {
         this.metadata = metadata;
     }
 
-    /** The partition, which this node leads; a {@link RefusedException} that says where it is otherwise. */
+    /** The partition if this node leads it; otherwise throws a {@link RefusedException} that names the leader. */
     public LocalPartition partition(TopicPartition partition) {
         LocalPartition local = find(partition);
         if (local == null) throw new RefusedException(whyNot(partition));
@@ -50,7 +50,7 @@ public final class LocalLeaders {
         return view.role() == PartitionView.Role.LEADER && isOfPresentTopic(view) ? local : null;
     }
 
-    /** The node that leads it, if that is another one that is known. */
+    /** The partition's leader if that is another, known node; otherwise null. */
     public @Nullable NodeImage elsewhere(TopicPartition partition) {
         if (find(partition) != null) return null;
         MetadataImage image = metadata.image();
@@ -60,7 +60,7 @@ public final class LocalLeaders {
                 .orElse(null);
     }
 
-    /** As far as this node knows, and in the same life of that one. */
+    /** Whether this node's metadata shows the same incarnation of {@code node} as the leader. */
     public boolean isLedBy(NodeImage node, TopicPartition partition) {
         MetadataImage image = metadata.image();
         NodeImage now = image.nodes().get(node.id());
@@ -84,7 +84,7 @@ public final class LocalLeaders {
                 "topic \"" + topic + "\" was deleted and made anew: start again in the new one");
     }
 
-    /** A {@link RefusedException}, unless there is such a topic. */
+    /** The topic; throws {@link RefusedException} if there is none. */
     public TopicImage topic(String name) {
         TopicName.refusal(name).ifPresent(refusal -> {
             throw new RefusedException(refusal);

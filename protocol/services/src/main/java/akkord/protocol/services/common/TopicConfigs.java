@@ -8,10 +8,10 @@ import akkord.protocol.metadata.TopicImage;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The effective settings of topics, read once for as long as its own and the node's are the same. Any thread. */
+/** Caches the effective settings of topics until the topic's or the node's settings change. Thread-safe. */
 public final class TopicConfigs {
 
-    /** Many topics were deleted when so many are remembered; all are forgotten then and read anew. */
+    /** The cache is cleared at this size, which it reaches only after many topics were deleted. */
     private static final int REMEMBERED_MAX = 20_000;
 
     private record CachedSettings(Map<String, String> overrides, BrokerSettings node, TopicSettings settings) {}

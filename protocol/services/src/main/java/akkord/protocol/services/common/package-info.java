@@ -1,7 +1,4 @@
-/**
- * What the gRPC services share: statuses, the partitions that this node leads, the settings of topics. Knows none of
- * the services.
- */
+/** Code shared by the gRPC services: statuses, leader lookup and topic settings. Depends on none of the services. */
 @NullMarked
 package akkord.protocol.services.common;
 

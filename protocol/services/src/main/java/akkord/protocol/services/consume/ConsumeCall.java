@@ -15,7 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Makes a member of each stream, and asks it for an answer whenever the client has room for one. */
+/** Spawns a member actor for each stream, and requests a response from it whenever the client has demand. */
 public final class ConsumeCall implements Consumer {
 
     private final ActorSystem<?> system;

@@ -7,11 +7,11 @@ import akkord.protocol.share.ShareAccess;
 import java.util.function.Predicate;
 
 /**
- * What members are given.
+ * The dependencies of member actors.
  *
- * @param starts of share groups
- * @param uncommitted whether a share group gets what was written in transactions that are open or were aborted
- * @param fetch reads wherever a partition is led
+ * @param starts the start positions of share groups
+ * @param uncommitted whether a share group also gets the records of open and aborted transactions
+ * @param fetch reads from the partition's leader on any node
  */
 public record ConsumeContext(
         GroupAccess groups,

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   New --join--> Joining --assigned--> Beginning --> Reading --rebalance--> Releasing --released, or too late--> Joining
  * </pre>
- * Who joins a queue goes on as a {@link QueueMember}.
+ * A stream that joins a queue becomes a {@link QueueMember}.
  */
 final class ConsumeMember extends AbstractBehavior<MemberMessage> {
 
@@ -46,7 +46,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private enum Phase {
         NEW,
         JOINING,
-        /** It has partitions, and is about to know where it goes on in them. */
+        /** It has an assignment and is looking up its start offsets. */
         BEGINNING,
         READING,
         RELEASING,
@@ -118,7 +118,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         return flushed();
     }
 
-    /** The next message of the client may come. */
+    /** Lets the stream deliver the client's next message. */
     private void taken() {
         CompletableFuture<Done> now = taken;
         taken = null;
@@ -184,7 +184,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         else rounds.whenAnswered(mine().sync(joined, image()), this::onSynced);
     }
 
-    /** @param newId what a new member is to be called */
+    /** @param newId the member id that the coordinator assigned, for MEMBER_ID_REQUIRED */
     private void onRefused(Refusal why, String newId) {
         switch (why.code()) {
             case MEMBER_ID_REQUIRED -> {
@@ -210,7 +210,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         }
     }
 
-    /** Behind what a transaction has done, if it is committed: where one is open its end is waited for. */
+    /** Fetches the committed offsets, retrying while an open transaction may still change them. */
     private void begin(List<TopicPartition> partitions) {
         rounds.whenAnswered(mine().committed(partitions), (fetched, failed) -> {
             if (fetched == null) joinAgainLater();
@@ -229,7 +229,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         });
     }
 
-    /** Before a partition is read it is on record where the group begins in it, so that whoever has it next knows. */
+    /** Commits the start offsets before reading, so that a partition's next owner starts at the same place. */
     private void beginThen(Runnable next) {
         rounds.whenAnswered(reading().bounds(), (bounds, failed) -> {
             Map<TopicPartition, Long> begun =
@@ -279,14 +279,17 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     }
 
     private void onRead(GroupReading.TakenRecords answer) {
-        // until then the others are read on: they may be slower to answer than a node that is gone
+        // // Until the retry, keep reading the other partitions: their leaders may respond later than a dead node
+        // fails.
         if (!answer.isWhole()) readAnewLater();
         if (answer.records().getPartitionsCount() == 0) return;
         if (atMostOnce) commitFirst(answer.records());
         else answers.records(answer.records());
     }
 
-    /** What cannot be committed is not given: whoever has the partition now will. */
+    /**
+     * At most once: delivers records only after their commit. If that fails, the partition's new owner delivers them.
+     */
     private void commitFirst(FetchResponse records) {
         pulling = true;
         committing = true;
@@ -307,7 +310,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
             committed(wrong);
             return;
         }
-        // whatever the phase is by then: the coordinator knows whose commits count
+        // // Commit in any phase: the coordinator checks the generation.
         getContext()
                 .pipeToSelf(
                         mine().commit(commit.getGeneration(), GroupReading.offsets(commit), GroupReading.notes(commit)),
@@ -342,13 +345,13 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         });
     }
 
-    /** The client knows of its partitions once it reads them. */
+    /** Rejoins, after a revocation if the client has already been sent its assignment. */
     private void loseAll() {
         if (phase == Phase.BEGINNING) join();
         else revoke();
     }
 
-    /** The client is to commit what it has done. */
+    /** Revokes the assignment and gives the client time to commit. */
     private void revoke() {
         boolean hadNothing = reading().isEmpty();
         reading().stop();
@@ -373,7 +376,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         if (open != null) open.stop();
         Membership left = membership;
         var gone = left == null ? null : left.leave();
-        // to a member that fetches for itself the stream's end says that it has left
+        // // A member that fetches for itself takes the end of the stream to mean that it has left the group.
         if (gone == null || withRecords || why != null) answers.end(why);
         else rounds.whenAnswered(gone, (answer, failed) -> answers.end(null));
     }
@@ -388,7 +391,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         return Behaviors.stopped();
     }
 
-    /** Before the stream has ended: because the node stops, or something has gone wrong. */
+    /** The actor stops before the stream has ended, because of a shutdown or a failure. */
     private Behavior<MemberMessage> onStopped() {
         end(STOPPED);
         answers.give();

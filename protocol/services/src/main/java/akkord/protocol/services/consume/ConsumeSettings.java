@@ -25,7 +25,11 @@ public record ConsumeSettings(
                 config.getDuration("queue-wait-max"));
     }
 
-    /** How many records a queue's member may have. @param asked unsigned; 0: as it is set */
+    /**
+     * The most unacknowledged records that a queue member may hold.
+     *
+     * @param asked unsigned; 0 for the default
+     */
     int queueRecords(int asked) {
         return asked == 0 ? queueRecordsDefault : (int) Math.min(Integer.toUnsignedLong(asked), queueRecordsMax);
     }

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions a member has, where it stands in each, and the fetch that is open over them. Changed by its actor only. */
+/** A member's assigned partitions, its position in each, and the fetch stream over them. Changed by its actor only. */
 final class GroupReading {
 
     private static final long NOT_KNOWN = -1;
@@ -46,14 +46,17 @@ final class GroupReading {
     private final int maxBytes;
     private final boolean uncommitted;
     private final Map<TopicPartition, Start> positions = new LinkedHashMap<>();
-    /** That it reads or has read, by name: another one may take the place of each. */
+    /** The ids of the topics that the member reads or has read, to detect a topic recreated under the same name. */
     private final Map<String, TopicId> topics = new HashMap<>();
 
     private Set<String> read = Set.of();
     private final UnreadablePartitions unreadable = new UnreadablePartitions();
     private @Nullable SinkQueueWithCancel<FetchResponse> open;
 
-    /** @param start in partitions of which nothing is committed @param uncommitted as in a fetch */
+    /**
+     * @param start the start position for partitions without a committed offset
+     * @param uncommitted whether to read open and aborted transactions too
+     */
     GroupReading(Fetch fetch, Start start, int maxBytes, boolean uncommitted) {
         this.fetch = fetch;
         this.start = start.getAtCase() == Start.AtCase.AT_NOT_SET ? EARLIEST : start;
@@ -62,10 +65,11 @@ final class GroupReading {
     }
 
     /**
-     * What was committed for a topic of the same name that is no more does not count. Whoever read that one reads the new one from
-     * its start: records may have been written before anybody saw that it is there.
+     * Sets the positions for a new assignment. Ignores offsets of a deleted topic with the same name. A member that
+     * read that topic reads the new one from its start, because records may have been written before the group noticed
+     * it.
      *
-     * @param known what the group had committed before the member joined
+     * @param known the partitions that had committed offsets before the member joined
      */
     void from(
             List<TopicPartition> partitions, List<KnownOffset> committed, KnownPartitions known, MetadataImage image) {
@@ -82,12 +86,12 @@ final class GroupReading {
         for (String name : read) image.topic(name).ifPresent(topic -> topics.put(name, topic.id()));
     }
 
-    /** As they were when it was told what it has. */
+    /** The topic ids as of the assignment. */
     Map<String, TopicId> topics() {
         return topics;
     }
 
-    /** Whether there is another topic now in the place of one that it reads: offsets of the former say nothing there. */
+    /** Whether an assigned topic has been recreated, which invalidates its offsets. */
     boolean isMadeAnew(MetadataImage image) {
         return read.stream().anyMatch(name -> isMadeAnew(name, image));
     }
@@ -98,11 +102,11 @@ final class GroupReading {
                 && image.topic(name).filter(topic -> !topic.id().equals(known)).isPresent();
     }
 
-    /** Asks the leaders where positions are that are not offsets: the latest record is another one a moment later. */
+    /** Asks the leaders to resolve positions that are not offsets yet, since "latest" keeps moving. */
     CompletionStage<FetchResponse> bounds() {
         FetchRequest.Builder request =
                 FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true).setUncommitted(uncommitted);
-        // of a partition that is asked for its end the answer has its beginning, too, and no records
+        // // Fetching at the end also returns the log start offset, and no records.
         positions.forEach((partition, from) -> {
             if (!from.hasOffset()) request.addPartitions(of(partition, from.hasEarliest() ? LATEST : from));
         });
@@ -111,7 +115,7 @@ final class GroupReading {
         return fetch.fetch(request.build());
     }
 
-    /** Where it is to begin, by the leaders' answers to {@link #bounds}; without those that did not say. */
+    /** The start offsets from the response to {@link #bounds}, without the partitions that failed. */
     Map<TopicPartition, Long> beginnings(FetchResponse bounds) {
         Map<TopicPartition, Long> beginnings = new LinkedHashMap<>();
         for (PartitionRecords records : bounds.getPartitionsList()) {
@@ -131,7 +135,7 @@ final class GroupReading {
         beginnings.forEach((partition, offset) -> positions.replace(partition, at(offset)));
     }
 
-    /** Where to go on behind these. */
+    /** The next offset of each partition after these records. */
     static Map<TopicPartition, Long> behind(FetchResponse records) {
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         for (PartitionRecords each : records.getPartitionsList())
@@ -203,7 +207,8 @@ final class GroupReading {
         if (positions.isEmpty()) return;
         FetchRequest.Builder request =
                 FetchRequest.newBuilder().setMaxBytes(maxBytes).setUncommitted(uncommitted);
-        // where the end is not known yet its leader refuses, and is asked again: nothing is read that is not on record
+        // // An unresolved "latest" is sent as an invalid offset and retried, so nothing is read before its start is
+        // committed.
         positions.forEach(
                 (partition, from) -> request.addPartitions(of(partition, from.hasLatest() ? at(NOT_KNOWN) : from)));
         open = fetch.fetchStream(request.build())
@@ -228,7 +233,7 @@ final class GroupReading {
         return from != null && from.hasOffset() ? from.getOffset() : NOT_KNOWN;
     }
 
-    /** What of an answer goes to the client, and whether all partitions can be read on. */
+    /** The part of a response that goes to the client, and whether no partition failed. */
     record TakenRecords(FetchResponse records, boolean isWhole) {}
 
     TakenRecords take(FetchResponse response) {
@@ -244,7 +249,7 @@ final class GroupReading {
                     good.addPartitions(records.toBuilder().setNextOffset(position(partition)));
             } else {
                 unreadable.isReadable(partition);
-                // what is left out is to be committed, too, or the group would seem to lag behind
+                // // Report skipped offsets too, so that the client commits them and the group shows no false lag.
                 boolean hasMoved = position(partition) != records.getNextOffset();
                 positions.replace(partition, at(records.getNextOffset()));
                 if (records.getRecordsCount() > 0 || hasMoved) good.addPartitions(records);

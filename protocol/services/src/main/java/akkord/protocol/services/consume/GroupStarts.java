@@ -13,7 +13,7 @@ public interface GroupStarts {
 
     String BY_DURATION = "by_duration:";
 
-    /** As the group's setting is now. */
+    /** The start position by the group's current setting. */
     Start of(String group);
 
     /** @param reset a value of {@link #SETTING}, which was checked */

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which partitions a group knew before its members joined anew. One that its topic got since is read from its start, wherever
- * the group begins in topics that it has never read: records may have been written before anybody saw that it is there.
+ * The partitions that a group knew before its members rejoined. A partition added since is read from its start,
+ * whatever the group's start position for new topics, because records may have been written before the group noticed
+ * it.
  *
- * @param last by topic: the highest partition of which something is committed, since they are numbered as they come
+ * @param last by topic, the highest partition with a committed offset; partitions are numbered in order of creation
  */
 record KnownPartitions(Map<String, Integer> last) {
 
@@ -35,7 +36,7 @@ record KnownPartitions(Map<String, Integer> last) {
         return new KnownPartitions(all);
     }
 
-    /** Whether it is of the topic that is there now, and of none before it with the same name. */
+    /** Whether the offset belongs to the current topic, not to a deleted one with the same name. */
     static boolean counts(KnownOffset offset, MetadataImage image) {
         return offset.offset() >= 0
                 && image.topic(offset.partition().topic())

@@ -6,20 +6,24 @@ import akkord.protocol.grpc.v1.ConsumeResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What a member is told. */
+/** The messages of a member actor. */
 sealed interface MemberMessage {
 
-    /** By the client. @param taken completed when the next message may come */
+    /**
+     * A message from the client.
+     *
+     * @param taken completed when the next message may be delivered
+     */
     record ClientRequest(ConsumeRequest request, CompletableFuture<Done> taken) implements MemberMessage {}
 
     /** The client has room for an answer. */
     record Demand(CompletableFuture<Optional<ConsumeResponse>> answer) implements MemberMessage {}
 
-    /** Something that was asked has been answered, or it is time for something. */
+    /** A callback to run in the actor, for a reply or a timer. */
     record Continuation(Runnable run) implements MemberMessage {}
 
     enum StreamEnd implements MemberMessage {
-        /** The client has no more to say: it leaves. */
+        /** The client has closed its side of the stream, and so leaves the group. */
         REQUESTS_ENDED,
         /** The stream has ended. */
         OVER

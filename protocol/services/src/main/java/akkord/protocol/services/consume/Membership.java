@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Who a stream is in its group, and what is asked of the coordinator in that name. Changed by its actor only. */
+/** A stream's identity in its consumer group, and its requests to the coordinator. Changed by its actor only. */
 final class Membership {
 
     private static final String CLIENT = "grpc";
@@ -52,7 +52,9 @@ final class Membership {
     private final int rebalanceMillis;
     private String memberId = "";
     private int generation = -1;
-    /** By name, those whose partitions it has: another one may be in the place of each by now, of which its commits say nothing. */
+    /**
+     * The ids of the assigned topics by name, so that commits do not apply to a topic recreated under the same name.
+     */
     private Map<String, TopicId> topicsRead = Map.of();
     /** Partitions of each topic the group reads, as the leader knew them when it assigned. */
     private Map<String, Integer> assignedFrom = Map.of();
@@ -70,7 +72,7 @@ final class Membership {
         this.rebalanceMillis = (int) context.settings().rebalanceTimeout().toMillis();
     }
 
-    /** What is wrong with what a member wants. */
+    /** Why the join request is invalid, or null. */
     static @Nullable Refusal problem(JoinConsumers join, MetadataImage image) {
         if (join.getGroup().isEmpty() || !GroupName.isPossible(join.getGroup()))
             return new Refusal(ErrorCode.INVALID_GROUP_ID, "the message does not name the group");
@@ -121,7 +123,10 @@ final class Membership {
         return groups.ask(group, patience(), replyTo -> new GroupCommand.Join(join, replyTo));
     }
 
-    /** A group that was empty waits for more members for at most one rebalance, and then for those it has. */
+    /**
+     * The timeout for join and sync: an empty group first waits up to one rebalance for more members, then for its
+     * members to rejoin.
+     */
     private Duration patience() {
         return Duration.ofMillis(3L * rebalanceMillis);
     }
@@ -169,7 +174,10 @@ final class Membership {
         return ask(replyTo -> new GroupCommand.Heartbeat(beat, replyTo));
     }
 
-    /** Of which partitions there are offsets. Asked before it joins: from then on others may begin where it has yet to. */
+    /**
+     * Finds the partitions with committed offsets. Call before joining, because other members then commit start
+     * offsets.
+     */
     CompletionStage<KnownPartitions> known(MetadataImage image) {
         // whoever begins at the start begins there anyway
         if (beginsAtStart) return CompletableFuture.completedFuture(KnownPartitions.NONE);
@@ -187,7 +195,7 @@ final class Membership {
         return known;
     }
 
-    /** With what may take their place. */
+    /** Fetches the committed offsets, and those pending in open transactions. */
     CompletionStage<GroupReply.OffsetsFetched> committed(List<TopicPartition> partitions) {
         GroupRequest.FetchOffsets fetch = GroupRequest.FetchOffsets.toGoOn(partitions);
         return ask(replyTo -> new GroupCommand.FetchOffsets(fetch, replyTo));
@@ -214,9 +222,9 @@ final class Membership {
     }
 
     /**
-     * Puts on record where it begins, so that whoever has these partitions next goes on from there.
+     * Commits the start offsets, so that the partitions' next owner continues from there.
      *
-     * @return why not; null: it has
+     * @return the first refusal, or null on success
      */
     CompletionStage<@Nullable Refusal> begin(Map<TopicPartition, Long> positions) {
         CompletionStage<@Nullable Refusal> done = CompletableFuture.completedFuture(null);
@@ -240,7 +248,11 @@ final class Membership {
                         .orElse(null)));
     }
 
-    /** Why not all was kept; empty if it was. @param answer null: there was none */
+    /**
+     * The first error message of a commit; empty on success.
+     *
+     * @param answer null if the coordinator did not respond
+     */
     static String refusal(GroupReply.@Nullable OffsetsCommitted answer) {
         if (answer == null) return "no coordinator of the group has answered";
         return answer.refusals().stream()

@@ -14,7 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What a stream is to be told next, and whether it has room. Changed by the member's actor only. */
+/** A stream's queued responses and its client's demand. Changed by the member's actor only. */
 final class PendingAnswers {
 
     private final Queue<ConsumeResponse> waiting = new ArrayDeque<>();
@@ -53,7 +53,11 @@ final class PendingAnswers {
                 .build());
     }
 
-    /** After what waits there is nothing more. @param refusal null: it ends well */
+    /**
+     * Ends the stream after the queued responses.
+     *
+     * @param refusal null for a normal end
+     */
     void end(@Nullable Refusal refusal) {
         over = true;
         why = refusal;
@@ -63,7 +67,11 @@ final class PendingAnswers {
         room = here;
     }
 
-    /** Gives what there is. @return whether there is room, and nothing to give */
+    /**
+     * Passes on the next response, if there is demand.
+     *
+     * @return whether demand is left, with no response queued
+     */
     boolean give() {
         CompletableFuture<Optional<ConsumeResponse>> here = room;
         if (here == null) return false;

@@ -19,25 +19,25 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** What a queue's member asks of the leaders of partitions, in fetches like any other client's. Any thread. */
+/** A queue member's requests to partition leaders, sent as ordinary fetches. Any thread. */
 final class QueueFetch {
 
     private static final Start LATEST =
             Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
 
     private final Fetch fetch;
-    /** As the contract has it. */
+    /** The default that the gRPC API documents. */
     private static final long BYTES_DEFAULT = 1 << 20;
 
-    /** Answers do not say in which epoch their partition is led. */
+    /** Fetch responses carry no leader epoch. */
     static final int NO_EPOCH = -1;
 
     private final long maxBytes;
     private final BooleanSupplier uncommitted;
 
     /**
-     * @param maxBytes of records in an answer, unsigned; 0: as a fetch has it
-     * @param uncommitted whether the group gets what was written in transactions that are open or were aborted, now
+     * @param maxBytes record bytes in a response, unsigned; 0 for the default
+     * @param uncommitted whether the group currently also gets the records of open and aborted transactions
      */
     QueueFetch(Fetch fetch, int maxBytes, BooleanSupplier uncommitted) {
         this.fetch = fetch;
@@ -45,7 +45,7 @@ final class QueueFetch {
         this.maxBytes = maxBytes == 0 ? BYTES_DEFAULT : Integer.toUnsignedLong(maxBytes);
     }
 
-    /** What the leaders can show, in answers for {@link #bounds} and {@link #refused}. */
+    /** Fetches the partitions' readable ranges, for {@link #bounds} and {@link #refused}. */
     CompletionStage<FetchResponse> ends(List<QueuePartition> partitions) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
         partitions.forEach(each -> request.addPartitions(of(each.name, LATEST)));
@@ -57,8 +57,8 @@ final class QueueFetch {
     }
 
     /**
-     * Waits for records behind what the leaders could show. Gives what they can show now, of those where that has changed;
-     * fails as soon as one cannot be read.
+     * Waits for records beyond the known ends. Returns the new readable ranges of the partitions that changed; fails as
+     * soon as one cannot be read.
      */
     CompletionStage<Map<TopicPartition, ReadableLog>> news(List<QueuePartition> partitions, Duration atMost) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setMaxWaitMs((int) atMost.toMillis());
@@ -86,7 +86,7 @@ final class QueueFetch {
         });
     }
 
-    /** What there is from the first of the ranges on, about as far as they go, or why it cannot be read. */
+    /** Fetches from the first range's start to about the last range's end. The result may carry an error. */
     CompletionStage<PartitionRecords> records(QueuePartition partition, List<AcquiredRange> ranges) {
         long offset = ranges.get(0).firstOffset();
         long span = ranges.get(ranges.size() - 1).lastOffset() - offset + 1;
@@ -102,7 +102,7 @@ final class QueueFetch {
         return response.getPartitions(0);
     }
 
-    /** Those that cannot be read. */
+    /** The partitions that returned an error. */
     static Map<TopicPartition, PartitionRecords> refused(FetchResponse response) {
         Map<TopicPartition, PartitionRecords> refused = new HashMap<>();
         for (PartitionRecords records : response.getPartitionsList())
@@ -111,7 +111,7 @@ final class QueueFetch {
         return refused;
     }
 
-    /** Those that can be read. */
+    /** The readable ranges of the partitions without an error. */
     Map<TopicPartition, ReadableLog> bounds(FetchResponse response) {
         Map<TopicPartition, ReadableLog> bounds = new HashMap<>();
         for (PartitionRecords records : response.getPartitionsList())
@@ -120,7 +120,9 @@ final class QueueFetch {
         return bounds;
     }
 
-    /** What the leader could show of the partition when it gave these. A node of an older release knows no transactions. */
+    /**
+     * The partition's readable range at the time of this response. Nodes of older releases send no last stable offset.
+     */
     ReadableLog readable(PartitionRecords records) {
         boolean isWhole = uncommitted.getAsBoolean() || !records.hasLastStableOffset();
         long end = isWhole ? records.getHighWatermark() : records.getLastStableOffset();

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** What is asked of the keepers of share-partitions in the name of a queue's member. Any thread. */
+/** A queue member's requests to the keepers of share-partitions. Any thread. */
 final class QueueKeepers {
 
     private final ShareKeepers keepers;

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One stream as a member of its share group: it beats, reads while its client has room, and acknowledges. */
+/** One stream as a member of its share group: sends heartbeats, reads while the client has demand, and acknowledges. */
 final class QueueMember extends AbstractBehavior<MemberMessage> {
 
     private static final String BEAT = "beat";
@@ -61,7 +61,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
                 new ShareKeepers(context::groups, context::shares), membership.memberId(), reading, given);
     }
 
-    /** Goes on with a stream whose first message is {@code join}. */
+    /** Takes over a stream whose first message is {@code join}. */
     static Behavior<MemberMessage> create(
             ActorContext<MemberMessage> actor,
             TimerScheduler<MemberMessage> timers,
@@ -120,7 +120,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         return flushed();
     }
 
-    /** The next message of the client may come. */
+    /** Lets the stream deliver the client's next message. */
     private void taken() {
         CompletableFuture<Done> now = taken;
         taken = null;
@@ -188,7 +188,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         return Behaviors.stopped();
     }
 
-    /** Before the stream has ended: because the node stops, or something has gone wrong. */
+    /** The actor stops before the stream has ended, because of a shutdown or a failure. */
     private Behavior<MemberMessage> onStopped() {
         end(ConsumeMember.STOPPED);
         answers.give();

@@ -15,7 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Who a stream is in its share group, and what is asked of the coordinator in that name. Changed by its actor only. */
+/** A stream's identity in its share group, and its requests to the coordinator. Changed by its actor only. */
 final class QueueMembership {
 
     private static final String CLIENT = "grpc";
@@ -38,7 +38,7 @@ final class QueueMembership {
         this.beatAfter = retryAfter;
     }
 
-    /** What is wrong with what a member wants. */
+    /** Why the join request is invalid, or null. */
     static @Nullable Refusal problem(JoinConsumers join, MetadataImage image) {
         Refusal wrong = Membership.problem(join, image);
         if (wrong != null || join.getInstanceId().isEmpty()) return wrong;
@@ -75,7 +75,12 @@ final class QueueMembership {
         return groups.ask(group, replyTo -> new GroupCommand.ShareHeartbeat(beat, replyTo));
     }
 
-    /** @return why there is nothing more to say @param seen null: no coordinator has answered */
+    /**
+     * Applies a heartbeat response.
+     *
+     * @param seen null if the coordinator did not respond
+     * @return the error that ends the membership, or null
+     */
     @Nullable
     Refusal heard(@Nullable ConsumerHeartbeatSeen seen) {
         beatAfter = retryAfter;
@@ -100,7 +105,7 @@ final class QueueMembership {
         };
     }
 
-    /** Also when it has not heard yet that it is a member. */
+    /** Leaves the group, even if the response to the join has not arrived yet. */
     void leave() {
         if (hasBeaten) say(ShareHeartbeat.LEAVES, null);
     }

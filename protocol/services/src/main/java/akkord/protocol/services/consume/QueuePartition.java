@@ -6,20 +6,20 @@ import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareKey;
 import org.jspecify.annotations.Nullable;
 
-/** What a queue's member knows of one partition that it reads. Changed by its actor only. */
+/** A queue member's state for one assigned partition. Changed by its actor only. */
 final class QueuePartition {
 
-    /** Where a partition is in the turns of its member. */
+    /** The partition's state in its member's rotation. */
     enum Turn {
-        /** There may be something: it is asked when its turn comes. */
+        /** May have records; waits for its turn. */
         READY,
-        /** It is being asked. */
+        /** An acquire request or a read is in flight. */
         ASKED,
-        /** There was nothing: it is waited for. */
+        /** Had no records; waits for new or released ones. */
         IDLE,
-        /** It could not be read: it is asked again in a moment. */
+        /** Could not be read; retried after a backoff. */
         RESTING,
-        /** It is the member's no more. */
+        /** No longer assigned to the member. */
         GONE
     }
 
@@ -28,17 +28,17 @@ final class QueuePartition {
     final ShareKey key;
     final TopicPartition name;
     Turn turn = Turn.READY;
-    /** What its leader could show when it was asked last; null: not known. */
+    /** The readable range that the leader last reported; null if unknown. */
     @Nullable
     ReadableLog readable;
 
-    /** How often in a row its keeper had nothing for the member. */
+    /** The number of consecutive acquire requests that returned nothing. */
     int inVain;
 
-    /** New records are waited for. */
+    /** Whether a fetch is waiting for new records. */
     boolean polled;
 
-    /** It is waited for others to give something up. */
+    /** Whether a request is waiting for other members to release records. */
     boolean awaited;
 
     /** Size of a record as the last ones were, to read about as much as was acquired. */
@@ -49,7 +49,11 @@ final class QueuePartition {
         this.name = name;
     }
 
-    /** What its leader has just given. @param now what it can show */
+    /**
+     * Notes a successful read.
+     *
+     * @param now the partition's current readable range
+     */
     void read(PartitionRecords records, ReadableLog now) {
         readable = now;
         inVain = 0;
@@ -57,7 +61,7 @@ final class QueuePartition {
         if (count > 0) recordBytes = 1 + records.getSerializedSize() / count;
     }
 
-    /** How large so many records may be. */
+    /** The estimated size of so many records. */
     long bytes(long records) {
         return records * recordBytes;
     }

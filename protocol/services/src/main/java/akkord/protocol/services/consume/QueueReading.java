@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes records from the partitions a queue's member has: these take turns, one is asked at a time, and what its keeper
- * gives is read from its leader. Changed by the member's actor only.
+ * Reads a queue member's partitions in turn, one at a time: acquires records from the keeper and fetches them from the
+ * leader. Changed by the member's actor only.
  */
 final class QueueReading {
 
@@ -54,7 +54,7 @@ final class QueueReading {
     private final QueueWaits waits;
     private final Map<TopicIdPartition, QueuePartition> assigned = new LinkedHashMap<>();
     private final Deque<QueuePartition> ready = new ArrayDeque<>();
-    /** By name: all that it has asked for anything, and of which it may still have records. */
+    /** All partitions that the member has acquired from, and so may still hold records of. */
     private final Map<TopicPartition, ShareKey> asked = new HashMap<>();
 
     private final UnreadablePartitions unreadable = new UnreadablePartitions();
@@ -65,9 +65,9 @@ final class QueueReading {
     record Batch(ShareKey key, Delivered delivered, List<DeliveryCount> counts, int lockMillis) {}
 
     /**
-     * @param here runs in the actor
-     * @param onDelivered takes what is for the client, in the actor
-     * @param inAMoment runs in the actor; at most one waits
+     * @param here runs tasks in the actor
+     * @param onDelivered receives the records for the client, in the actor
+     * @param inAMoment runs a task in the actor after the retry delay; at most one is pending
      */
     QueueReading(
             ConsumeContext context,
@@ -87,12 +87,12 @@ final class QueueReading {
         this.waits = new QueueWaits(context, fetch, here, inAMoment, ready::add);
     }
 
-    /** @return whether it has others now than before */
+    /** @return whether the assignment changed */
     boolean assign(List<TopicIdPartitions> told, MetadataImage image) {
         Map<TopicIdPartition, QueuePartition> now = new LinkedHashMap<>();
         for (TopicIdPartition each : TopicIdPartitions.each(told)) {
             QueuePartition known = assigned.get(each);
-            // one this node has not heard of yet, or whose topic is gone: looked at again with the next heartbeat
+            // // Skip a topic that is deleted or not yet known here; the next heartbeat checks again.
             String topic = image.topicNames().get(each.topic());
             if (topic == null) continue;
             now.put(each, known != null ? known : added(each, new TopicPartition(topic, each.partition())));
@@ -128,7 +128,7 @@ final class QueueReading {
         return message.build();
     }
 
-    /** Of what it may have records; null: of that it has none. */
+    /** The share-partition of this name, or null if the member cannot hold records of it. */
     @Nullable
     ShareKey key(TopicPartition name) {
         return asked.get(name);
@@ -148,7 +148,7 @@ final class QueueReading {
         then(fetch.ends(unknown), (ends, failure) -> onBounds(unknown, ends));
     }
 
-    /** The actor reads on behind each of these. */
+    /** Handles the result in the actor, which then continues reading. */
     private <R> void then(CompletionStage<R> answer, BiConsumer<@Nullable R, @Nullable Throwable> what) {
         answer.whenCompleteAsync(
                 (result, failure) -> {
@@ -183,8 +183,8 @@ final class QueueReading {
     }
 
     /**
-     * As this node knows it: the keeper gives nothing in an epoch that is over, nor of a topic that was made anew, whose records are
-     * another keeper's.
+     * The leader epoch by this node's metadata. The keeper grants nothing for a stale epoch, nor for a recreated topic,
+     * whose records belong to another keeper.
      */
     private int leaderEpoch(QueuePartition partition) {
         MetadataImage image = metadata.image();
@@ -208,7 +208,7 @@ final class QueueReading {
         if (read == null || read.hasError()) {
             if (read != null) tell(partition, read);
             keepers.giveBackAll(partition.key, acquired.ranges());
-            // it may begin elsewhere by now, or another node leads it
+            // // The log start or the leader may have changed.
             partition.readable = null;
             waits.rest(partition);
             return;
@@ -225,7 +225,10 @@ final class QueueReading {
                     partition.key, delivered(read, got, acquired.lockMillis()), got.counts(), acquired.lockMillis()));
     }
 
-    /** Nothing is said of a log that begins later by now: its keeper hears of that with the next question. */
+    /**
+     * Reports an unreadable partition to the client, except for an advanced log start, which the next acquire request
+     * passes to the keeper.
+     */
     private void tell(QueuePartition partition, PartitionRecords refused) {
         Failure why = refused.getError();
         if (why.getReason().equals(ErrorCode.OFFSET_OUT_OF_RANGE.name()) || !unreadable.tell(partition.name, why))
@@ -252,7 +255,7 @@ final class QueueReading {
                 .build();
     }
 
-    /** What it has is for others. */
+    /** Releases all of the member's records. */
     void close() {
         asked.values().forEach(keepers::releaseAll);
     }

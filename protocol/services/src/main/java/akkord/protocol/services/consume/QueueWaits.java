@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions in which there was nothing for a queue's member: new records are waited for at their leaders, what others
- * give up at their keepers. Each is in one wait of either kind at most. Changed by the member's actor only.
+ * Waits on the partitions that had no records for a queue member: at their leaders for new records, and at their
+ * keepers for released ones. A partition is in at most one wait of each kind. Changed by the member's actor only.
  */
 final class QueueWaits {
 
@@ -40,7 +40,7 @@ final class QueueWaits {
     private Set<QueuePartition> unarmed = new LinkedHashSet<>();
     private List<QueuePartition> resting = new ArrayList<>();
 
-    /** @param ready takes those whose turn comes again */
+    /** @param ready receives the partitions that are to be read again */
     QueueWaits(
             ConsumeContext context,
             QueueFetch fetch,
@@ -57,10 +57,11 @@ final class QueueWaits {
         this.moment = context.settings().retryAfter();
     }
 
-    /** There is nothing now. */
+    /** Marks a partition that had no records as idle. */
     void idle(QueuePartition partition) {
         if (partition.turn == Turn.GONE) return;
-        // a wait that failed has made it forgotten; or others are always faster, or this node does not know who leads
+        // // Back off if a failed wait cleared the range, or after many empty tries (other members are faster, or the
+        // leader is unknown).
         if (partition.readable == null || ++partition.inVain > FetchWait.IN_VAIN_MAX) {
             partition.inVain = 0;
             rest(partition);
@@ -70,7 +71,7 @@ final class QueueWaits {
         unarmed.add(partition);
     }
 
-    /** It could not be read, or looking at it again at once would be in vain. */
+    /** Retries the partition after a backoff, because it failed or an immediate retry would find nothing. */
     void rest(QueuePartition partition) {
         if (partition.turn == Turn.GONE) return;
         partition.turn = Turn.RESTING;
@@ -89,12 +90,13 @@ final class QueueWaits {
         ready.accept(partition);
     }
 
-    /** Waits for those that have become idle. */
+    /** Starts the waits for partitions that have become idle. */
     void arm() {
         if (unarmed.isEmpty()) return;
         Set<QueuePartition> all = unarmed;
         unarmed = new LinkedHashSet<>();
-        // one fetch for each leader: one that asked several would go on at the others when it has an answer
+        // // One fetch for each leader: a fetch across leaders would keep waiting at the others after the first
+        // response.
         Map<Integer, List<QueuePartition>> byLeader = new HashMap<>();
         for (QueuePartition each : all) {
             if (each.turn != Turn.IDLE) continue;
@@ -125,7 +127,7 @@ final class QueueWaits {
                         here);
     }
 
-    /** Nobody can wait there now: it would be asked for over and over. */
+    /** Whether a wait ended so soon that repeating it would spin. */
     private boolean isEarly(long beganNanos) {
         return System.nanoTime() - beganNanos < moment.toNanos();
     }
@@ -147,7 +149,7 @@ final class QueueWaits {
         return partitions.stream().map(each -> each.name).toList();
     }
 
-    /** @param news null: some cannot be read */
+    /** @param news null if a partition cannot be read */
     private void onNews(
             List<QueuePartition> partitions, @Nullable Map<TopicPartition, ReadableLog> news, long beganNanos) {
         for (QueuePartition each : partitions) {

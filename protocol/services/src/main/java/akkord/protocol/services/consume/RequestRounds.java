@@ -8,7 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a member asks others and waits for, in rounds: what comes of an earlier one counts no more. Changed by its actor only. */
+/**
+ * Groups a member's requests and timers into rounds, and ignores the results of earlier rounds. Changed by its actor
+ * only.
+ */
 final class RequestRounds {
 
     private static final String AGAIN = "again";
@@ -27,7 +30,7 @@ final class RequestRounds {
         timers.cancel(AGAIN);
     }
 
-    /** One thing at a time: the latest. */
+    /** Schedules {@code what}, replacing any pending task. */
     void after(Duration delay, Runnable what) {
         timers.startSingleTimer(AGAIN, inThisRound(what), delay);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What a member was given and has said nothing of yet, so that it is not given more than it can do. One thread. */
+/** Counts a member's unacknowledged records, to limit how many it holds. Not thread-safe. */
 final class UnacknowledgedRecords {
 
     private final int recordsMax;
@@ -14,7 +14,7 @@ final class UnacknowledgedRecords {
     private final List<LockedRange> all = new ArrayList<>();
     private long records;
 
-    /** Records that were given together; behind {@code untilMillis} they are not the member's any more. */
+    /** Records that were delivered together. Their lock expires at {@code untilMillis}. */
     private static final class LockedRange {
         final ShareKey key;
         final long first;
@@ -57,7 +57,7 @@ final class UnacknowledgedRecords {
         all.removeIf(each -> each.left == 0);
     }
 
-    /** What was given together ends together: some of it may be over before. */
+    /** Renews each overlapping range as a whole, although the locks of some of its records may expire earlier. */
     void renewed(ShareKey key, long first, long last) {
         long now = clock.getAsLong();
         for (LockedRange each : all) if (overlap(each, key, first, last) > 0) each.untilMillis = now + each.lockMillis;
@@ -80,7 +80,7 @@ final class UnacknowledgedRecords {
         return (int) Math.max(0, recordsMax - records);
     }
 
-    /** When there is more room at the latest, though the member says nothing. */
+    /** The time until the next lock expires, which makes room without an acknowledgement. */
     long millisToNextEnd() {
         long end = all.stream().mapToLong(each -> each.untilMillis).min().orElse(clock.getAsLong());
         return Math.max(1, end - clock.getAsLong());

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The partitions that a member cannot read, so that its client is told once of each: at once of what does not pass by waiting, and
- * else of what lasts. Changed by its actor only.
+ * Tracks the partitions that a member cannot read, so that each is reported to the client once: permanent errors at
+ * once, transient ones only if they persist. Changed by its actor only.
  */
 final class UnreadablePartitions {
 
-    /** Without a word about a partition whose leader is away: there will be another one in a moment. */
+    /** Failures before an unavailable leader is reported; a new one is usually elected soon. */
     private static final int TRIES_IN_SILENCE = 10;
 
     private static final int UNAVAILABLE = 14;
@@ -21,7 +21,11 @@ final class UnreadablePartitions {
     private final Map<TopicPartition, Integer> tries = new HashMap<>();
     private final Set<TopicPartition> reported = new HashSet<>();
 
-    /** It could not be read. @return whether the client is to be told */
+    /**
+     * Counts a failed read.
+     *
+     * @return whether to report it to the client
+     */
     boolean tell(TopicPartition partition, Failure why) {
         int count = tries.merge(partition, 1, Integer::sum);
         return (why.getCode() != UNAVAILABLE || count >= TRIES_IN_SILENCE) && reported.add(partition);

@@ -1,7 +1,7 @@
 /**
- * Members of consumer groups and of share groups (queues) over gRPC: each stream is an actor that joins, beats and leaves as
- * Kafka's clients do, and reads what it is given through the same fetch as any other stream. Knows groups, the keepers of
- * share-partitions and fetches by their interfaces only.
+ * Members of consumer groups and share groups (queues) over gRPC. Each stream is an actor that joins, sends heartbeats
+ * and leaves like a Kafka client, and reads its partitions with ordinary fetches. Depends on groups, share-partition
+ * keepers and fetches only through their interfaces.
  */
 @NullMarked
 package akkord.protocol.services.consume;

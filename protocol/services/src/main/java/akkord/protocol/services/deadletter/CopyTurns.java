@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Who may copy now. Each keeper of this node has one copy at a time in work or in line, so that the line is bounded. */
+/**
+ * Limits concurrent copies. The queue is bounded because each keeper on this node has at most one copy running or
+ * queued.
+ */
 final class CopyTurns {
 
     private final Queue<CompletableFuture<Void>> line = new ArrayDeque<>();
@@ -18,7 +21,7 @@ final class CopyTurns {
         this.threads = threads;
     }
 
-    /** Completes when it is one's turn; whoever had it says so by {@link #done}. */
+    /** Completes when the caller holds a slot. Release it with {@link #done}. */
     CompletionStage<Void> take() {
         synchronized (this) {
             if (free > 0) {
@@ -37,7 +40,7 @@ final class CopyTurns {
             next = line.poll();
             if (next == null) free++;
         }
-        // not in this thread: a copy that is refused at once would let in the next one inside its own turn, and so on
+        // // On another thread: copies that fail at once would otherwise start each other recursively.
         if (next != null) next.completeAsync(() -> null, threads);
     }
 }

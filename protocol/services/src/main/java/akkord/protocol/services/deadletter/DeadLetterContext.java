@@ -16,13 +16,13 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * What dead letters are written with.
+ * The dependencies of dead-letter copies.
  *
- * @param node the settings of this node as they are now
- * @param fetch reads wherever a partition is led
- * @param produce writes wherever a partition is led
- * @param create makes a topic of that name with these settings, and completes when it serves
- * @param messageBytesMax the largest batch a topic takes
+ * @param node this node's current settings
+ * @param fetch reads from the partition's leader on any node
+ * @param produce writes to the partition's leader on any node
+ * @param create creates a topic with this name and settings, and completes when it is ready
+ * @param messageBytesMax the largest batch that a topic accepts
  */
 public record DeadLetterContext(
         MetadataCache metadata,

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Copies dead letters: one request for all of them, acknowledged by every in-sync replica, into the partition that has
- * the number of their own, as far as there are so many.
+ * Writes dead letters in one request, acknowledged by all in-sync replicas. The target partition is the source
+ * partition's number modulo the partition count.
  */
 public final class DeadLetterCopy implements DeadLetters {
 

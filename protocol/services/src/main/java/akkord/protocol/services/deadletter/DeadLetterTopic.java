@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The dead-letter topic of a group, as it is set now. Since nodes may write to any topic, and whoever writes records can
- * have them given up, the topic itself must allow it, and its name must tell (KIP-1191).
+ * Resolves and checks a group's dead-letter topic. Nodes may write to any topic, and any producer can cause dead
+ * letters, so the topic must opt in and its name must have the configured prefix (KIP-1191).
  */
 final class DeadLetterTopic {
 
@@ -35,7 +35,11 @@ final class DeadLetterTopic {
         this.context = context;
     }
 
-    /** Fails with {@link RefusedException}, in a sentence for whoever looks after the group. @param source the topic read */
+    /**
+     * Fails with a {@link RefusedException} whose message is meant for the group's operator.
+     *
+     * @param source the topic that the group reads
+     */
     CompletionStage<TopicImage> of(String group, String source) {
         try {
             GroupConfig settings = context.groups().of(group);

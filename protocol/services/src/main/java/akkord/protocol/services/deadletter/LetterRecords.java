@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Dead letters as records: what has happened stands in headers (KIP-1191), key, value and the rest are the original's. */
+/**
+ * Builds dead-letter records: the headers describe the failure (KIP-1191); key, value and other headers are the
+ * original's.
+ */
 final class LetterRecords {
 
     private static final String TOPIC = "__dlq.errors.topic";
@@ -50,7 +53,7 @@ final class LetterRecords {
             if (original.hasValue()) record.setValue(original.getValue());
             record.addAllHeaders(original.getHeadersList());
         }
-        // last, so that who asks for the last header of a name is told of this failure, not of an earlier one
+        // // Last, so that looking up the last header of a name finds this failure, not an earlier one.
         return record.addAllHeaders(headers(letter, offset)).build();
     }
 

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads the records that dead letters are about, for one copy, from wherever the partition is led. Where there is none
- * (any more), since retention or compaction has removed it, its letter goes without.
+ * Reads the original records for one dead-letter copy from the partition's leader. If retention or compaction has
+ * removed a record, its letter is written without it.
  */
 final class OriginalRecords {
 
@@ -84,20 +84,20 @@ final class OriginalRecords {
         return CompletableFuture.completedFuture(new Found(count, records));
     }
 
-    /** Of a record that is alone, its batch is read and no more; else as much as may still come. */
+    /** For an isolated record, 1 byte, which returns just its batch; otherwise the remaining byte budget. */
     private int bytesAsked(DeadLetter letter) {
         boolean isAlone = offset == letter.last() && !(isFurther(at + 1, offset + NEAR));
         return isAlone ? 1 : (int) (bytesMax - bytes);
     }
 
-    /** Whether there is such a letter, and it begins behind where this is and before {@code end}. */
+    /** Whether letter {@code which} exists and starts between the current offset and {@code end}. */
     private boolean isFurther(int which, long end) {
         return which < letters.size()
                 && letters.get(which).first() >= offset
                 && letters.get(which).first() < end;
     }
 
-    /** Takes what the answer has of this letter, and of those behind it. */
+    /** Keeps the response's records for the current letter and the following ones. */
     private void take(PartitionRecords read) {
         long end = read.getNextOffset();
         if (end <= offset)
@@ -115,7 +115,7 @@ final class OriginalRecords {
         }
     }
 
-    /** A copy: one that was read here would keep all of its batch in memory, unpacked. */
+    /** Stores a copy, because a locally read record would keep its whole decompressed batch in memory. */
     private void keep(FetchedRecord record) {
         try {
             records.put(record.getOffset(), FetchedRecord.parseFrom(record.toByteArray()));
@@ -134,7 +134,7 @@ final class OriginalRecords {
         FetchRequest request = FetchRequest.newBuilder()
                 .setMaxBytes(most)
                 .setUntilEnd(true)
-                // it was delivered, whatever has become of its transaction
+                // // The record was delivered, so read it whatever its transaction's outcome.
                 .setUncommitted(true)
                 .addPartitions(PartitionFetch.newBuilder()
                         .setTopic(source.topic())

@@ -1,7 +1,7 @@
 /**
- * The dead-letter topics of share groups (KIP-1191): reads what was given up from wherever it is led, if the group wants
- * copies, and writes a record for each offset to wherever the topic is led, as any client of the gRPC port would. Which
- * offsets those are, and when it is tried again, the keepers of share-partitions decide.
+ * Dead-letter topics of share groups (KIP-1191). Writes one record for each offset that a group gave up, with a copy of
+ * the original if the group wants that. Reads and writes like any gRPC client. The keepers of share-partitions decide
+ * which offsets to write and when to retry.
  */
 @NullMarked
 package akkord.protocol.services.deadletter;

@@ -8,11 +8,12 @@ import akkord.protocol.memory.core.Pool;
 import java.util.concurrent.CompletionStage;
 
 /**
- * How many bytes of answers all fetches together may hold between the reading and the client's taking them. Nobody
- * waits for room, since a client that never reads would never give it: who asks gets at most half of what is left,
- * and a least share when there is less. Streams that stall so take ever smaller answers. Any thread.
+ * Limits the response bytes that all fetches hold between reading and sending. No fetch waits for this limit, since a
+ * client that never reads would never free its share. A fetch gets at most half of what is left, but at least a
+ * minimum, so stalled streams get ever smaller responses. Thread-safe.
  *
- * <p>Each read also reserves its memory in the node's budget, and waits if that is used up; the budget evicts stalled clients.
+ * <p>Each read also reserves its memory in the node's budget, and waits if that is used up; the budget evicts stalled
+ * clients.
  */
 final class FetchBytes {
 
@@ -53,7 +54,7 @@ final class FetchBytes {
         return (int) Math.min(asked, Math.max(leastBytes, memory.available(Pool.IN_FLIGHT) / 2 / COPIES));
     }
 
-    /** What one call holds: one answer at most. */
+    /** A share for one call, which holds at most one response. */
     Share share() {
         return new Share();
     }
@@ -74,7 +75,7 @@ final class FetchBytes {
         held += bytes;
     }
 
-    /** Of one call; what it holds when it has ended is given back by itself. */
+    /** One call's share, released when the call ends. */
     final class Share {
 
         private final MemoryAccount account = memory.open(Pool.IN_FLIGHT);
@@ -93,7 +94,7 @@ final class FetchBytes {
             account.set(weight(response));
         }
 
-        /** How many of {@code asked} bytes may be read now; what was held before is given back. */
+        /** Releases the previous grant and returns how many of the {@code asked} bytes may be read now. */
         synchronized int take(int asked) {
             giveBack();
             if (ended) return Math.min(asked, leastBytes);
@@ -101,7 +102,7 @@ final class FetchBytes {
             return mine;
         }
 
-        /** The answer that was read weighs so much. */
+        /** Replaces the grant by the response's actual size. */
         synchronized void keep(int bytes) {
             if (ended) return;
             add(bytes - (long) mine);

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** One answer: what is there, or what has come when the wait is over. */
+/** A unary fetch: returns the available records, or waits for some until the timeout. */
 final class FetchCall {
 
     private final FetchReads reads;

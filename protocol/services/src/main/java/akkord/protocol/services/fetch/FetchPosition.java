@@ -4,11 +4,11 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 
 /**
- * Where a fetch stands in one partition.
+ * A fetch's position in one partition.
  *
- * @param topicId of the topic it began in: its offsets mean nothing in another of the same name
- * @param clientOffset where its client thinks that it stands: between that and {@code offset} there is nothing for it
- * @param end the offset to stop at, {@link Long#MAX_VALUE} for never
+ * @param topicId the topic's id at the start; the offsets are invalid in a topic recreated under the same name
+ * @param clientOffset the position last sent to the client; there are no records for it between that and {@code offset}
+ * @param end the offset to stop at, or {@link Long#MAX_VALUE}
  */
 record FetchPosition(
         TopicPartition partition, TopicId topicId, long offset, long clientOffset, long end, Isolation isolation) {
@@ -17,7 +17,7 @@ record FetchPosition(
         return new FetchPosition(partition, topicId, newOffset, clientOffset, end, isolation);
     }
 
-    /** The client has been told. */
+    /** This position after it was sent to the client. */
     FetchPosition answered() {
         return new FetchPosition(partition, topicId, offset, offset, end, isolation);
     }

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 /** Reads rounds of several partitions on the threads kept for files, and waits for records without polling. */
 final class FetchReads {
 
-    /** Mostly some milliseconds; but replicas that were lost with the last leader are waited for, too. */
+    /**
+     * How long to wait for a new leader to learn its high watermark. Usually milliseconds, but it also waits for
+     * replicas lost with the old leader.
+     */
     private static final long END_KNOWN_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -53,14 +56,14 @@ final class FetchReads {
         return turns.until(over);
     }
 
-    /** Of what all fetches may hold, for one call. */
+    /** One call's share of the fetch memory. */
     FetchBytes.Share share() {
         return bytes.share();
     }
 
     /**
-     * The positions {@code request} begins at, those refused as a round of refusals. Where it asks for an end that a new leader is
-     * about to know, it waits for that a moment: less was told before, and would be taken for all there is.
+     * Resolves the request's start positions and collects the refused partitions. If it needs an end offset that a new
+     * leader does not know yet, waits briefly, since a stale end would be taken for the whole log.
      */
     CompletionStage<StartPositions> start(FetchRequest request) {
         return start(request, System.nanoTime() + END_KNOWN_WITHIN_NANOS);
@@ -105,7 +108,7 @@ final class FetchReads {
         return new StartPositions(positions, refused);
     }
 
-    /** One look at each position; the first to have anything gives a batch however large. */
+    /** Reads each position once. The first partition with records returns at least one batch, however large. */
     CompletionStage<FetchRound> read(List<FetchPosition> positions, FetchBytes.Share share, int bytesMax) {
         return share.reserve(bytesMax).thenApplyAsync(granted -> round(positions, granted), files);
     }
@@ -123,7 +126,11 @@ final class FetchReads {
         return new FetchRound(reads);
     }
 
-    /** How one call waits. @param atMostNanos or {@link FetchWait#FOREVER} */
+    /**
+     * Creates the wait for one call.
+     *
+     * @param atMostNanos the timeout, or {@link FetchWait#FOREVER}
+     */
     FetchWait newWait(long atMostNanos) {
         return new FetchWait(Runnable::run, this::after, atMostNanos);
     }
@@ -132,7 +139,7 @@ final class FetchReads {
         return system.scheduler().scheduleOnce(Duration.ofNanos(nanos), action, system.executionContext())::cancel;
     }
 
-    /** Completes when there is reason to look again: {@code bytes} more have come, say. */
+    /** Completes when another read is worthwhile, for example after {@code bytes} more have arrived. */
     CompletionStage<Void> await(FetchWait wait, FetchRound round, long bytes) {
         CompletableFuture<Void> again = new CompletableFuture<>();
         wait.forMore(

@@ -5,7 +5,7 @@ import akkord.protocol.grpc.v1.FetchResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One look at all partitions of a fetch, in their order. */
+/** One read of all partitions of a fetch, in order. */
 record FetchRound(List<PartitionRead> reads) {
 
     long bytes() {
@@ -13,19 +13,19 @@ record FetchRound(List<PartitionRead> reads) {
     }
 
     /**
-     * More is there than the size of the answer let in, hence more than that size: waiting can add nothing. Or, where nothing was
-     * found, more than is looked through at a time.
+     * Whether a read stopped at a limit with more available, so that waiting adds nothing: the response size, or the
+     * bytes skipped without finding a record.
      */
     boolean isFull() {
         return reads.stream().anyMatch(PartitionRead::isFull);
     }
 
-    /** Whether a client that is told of it goes on further than where it stands, be it without a record. */
+    /** Whether the response would advance the client's position, even without records. */
     boolean hasMoved() {
         return reads.stream().anyMatch(read -> read.records() != null);
     }
 
-    /** Something to say other than records: a refusal, or an end that was reached. */
+    /** Whether a partition was refused or has reached its end. */
     boolean isNews() {
         return reads.stream()
                 .anyMatch(read -> read.refusal() != null || read.next().isAtEnd());
@@ -44,7 +44,7 @@ record FetchRound(List<PartitionRead> reads) {
         return response.build();
     }
 
-    /** Where a stream goes on: neither in partitions that were refused nor in those at their end. */
+    /** The positions at which a stream continues, without refused partitions and those at their end. */
     List<FetchPosition> goOn() {
         return reads.stream()
                 .filter(read -> read.refusal() == null && !read.next().isAtEnd())
@@ -52,12 +52,12 @@ record FetchRound(List<PartitionRead> reads) {
                 .toList();
     }
 
-    /** Where to look again, if nothing of this is answered. */
+    /** The positions to read again if this round is not sent. */
     List<FetchPosition> again() {
         return reads.stream().map(PartitionRead::again).toList();
     }
 
-    /** Once it is certain that this is the answer. */
+    /** Adds the bytes to the traffic metrics. Call only once this round is certain to be sent. */
     void countAsSent() {
         for (PartitionRead read : reads) {
             PartitionRead.WaitOn from = read.waitOn();

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answer after answer, each read only when the client has room for it. */
+/** A streaming fetch, which reads each response only when the client has demand. */
 final class FetchStreamCall {
 
     private final FetchReads reads;
@@ -53,7 +53,7 @@ final class FetchStreamCall {
             this.bytesMax = reads.bytesMax(request);
         }
 
-        /** The stream is over: nobody must wait for it any more. */
+        /** Releases the stream's turn, memory and wait. */
         void end() {
             ended = true;
             turn.complete(null);
@@ -74,7 +74,7 @@ final class FetchStreamCall {
         }
 
         CompletionStage<Optional<Pair<List<FetchPosition>, FetchResponse>>> next(List<FetchPosition> positions) {
-            // The client has taken the answer before.
+            // // The client has taken the previous response.
             share.giveBack();
             wait.found();
             if (begun) return positions.isEmpty() ? over() : look(positions, List.of());

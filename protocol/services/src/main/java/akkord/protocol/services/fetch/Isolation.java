@@ -4,9 +4,9 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.PendingFetch;
 
-/** What a reader sees of transactions. */
+/** A reader's isolation level. */
 enum Isolation {
-    /** Nothing of those that are open or were aborted. */
+    /** Hides open and aborted transactions. */
     COMMITTED,
     UNCOMMITTED;
 
@@ -15,7 +15,7 @@ enum Isolation {
         return this == COMMITTED ? view.lastStableOffset() : view.highWatermark();
     }
 
-    /** Has {@code fetch} offered what can be read beyond {@code seen}. */
+    /** Registers {@code fetch} to wait for readable records beyond {@code seen}. */
     void await(PendingFetch fetch, LocalPartition partition, PartitionView seen) {
         if (this == COMMITTED) fetch.awaitCommitted(partition, seen);
         else fetch.awaitRecords(partition, seen);

@@ -7,14 +7,14 @@ import akkord.protocol.partition.PartitionView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one look at one partition gave.
+ * The result of one read of one partition.
  *
- * @param next where to go on once this was answered
- * @param again where to look again if it is not: what was found is to be found then, too
- * @param records null when there is nothing to say
- * @param bytes of log that were read; 0 if there was no record in them
- * @param isFull more is there than the answer's size let in
- * @param waitOn what to ask to be told of more, null after a refusal
+ * @param next the position after this result is sent
+ * @param again the position to read again if it is not sent, so that its records are found again
+ * @param records null if there is nothing to report
+ * @param bytes the log bytes read; 0 if they held no record
+ * @param isFull whether more was available than fit the response
+ * @param waitOn where to wait for more records; null after a refusal
  * @param refusal why the partition cannot be read
  */
 record PartitionRead(
@@ -26,6 +26,6 @@ record PartitionRead(
         @Nullable WaitOn waitOn,
         @Nullable Refusal refusal) {
 
-    /** The partition as it was before the look: nothing that comes after can be missed. */
+    /** The partition's view from before the read, so that a wait misses no later append. */
     record WaitOn(LocalPartition partition, PartitionView seen) {}
 }

@@ -31,7 +31,7 @@ import java.util.Objects;
 /** Reads records of one partition out of its log, in the caller's thread: call it where blocking is allowed. */
 final class PartitionReader {
 
-    /** What one look may go through without finding a record for its reader, and how much of that at a time. */
+    /** The most bytes that one read skips without finding a record for its reader, and the size of each step. */
     private static final int PASSED_BYTES_MAX = 8 << 20;
 
     private static final int PASSED_AT_A_TIME = 1 << 20;
@@ -119,7 +119,7 @@ final class PartitionReader {
                 null);
     }
 
-    /** Goes on over batches that have nothing for the reader. */
+    /** Reads records, skipping batches that have none for the reader. */
     private DecodedRecords find(
             LogReader log,
             FetchPosition from,
@@ -198,7 +198,7 @@ final class PartitionReader {
         return new DecodedRecords(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
     }
 
-    /** A producer's mistake: it must not take the partition from everybody else. */
+    /** A producer wrote a malformed record. Only this read is refused; the partition stays online. */
     private static RefusedException unreadable(long offset, BatchReader reader, DamagedBatchException why) {
         return new RefusedException(
                 ErrorCode.CORRUPT_MESSAGE,
@@ -242,8 +242,8 @@ final class PartitionReader {
     }
 
     /**
-     * Up to the log's end: a leader that has just been elected may learn later than its readers how far it is
-     * committed, and whoever is ahead of it has only to wait.
+     * Accepts offsets up to the log end, because a new leader's high watermark may be behind its readers, which then
+     * only have to wait.
      */
     private static void checkRange(LocalPartition local, long offset, PartitionView view) {
         if (offset >= view.logStartOffset() && offset <= view.logEndOffset()) return;

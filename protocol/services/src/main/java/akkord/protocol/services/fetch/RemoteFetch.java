@@ -63,7 +63,7 @@ public final class RemoteFetch implements Fetch {
         this.settings = settings;
         this.memory = NodeMemory.of(system);
         this.here = new LocalFetch(system, led, settings);
-        // what the other one lets out is for it to bound: a client there is given the same
+        // // No size limit: the leader limits its responses, as for its own clients.
         this.peers = new PeerClients<>(
                 ports, FetchClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
     }
@@ -144,8 +144,8 @@ public final class RemoteFetch implements Fetch {
     }
 
     /**
-     * For those who read on whatever happens: also when nothing at all can be read, the answer says of each partition why, and no
-     * call fails.
+     * A view for group members, which keep reading after errors: calls never fail, and each partition's error is in the
+     * response.
      */
     public Fetch forMembers() {
         return new Fetch() {
@@ -169,7 +169,10 @@ public final class RemoteFetch implements Fetch {
         };
     }
 
-    /** A call that fails says why of one partition only, and where to begin anew must be known of each. */
+    /**
+     * Retries a failed call for each partition separately, since the failure has only one partition's error and the
+     * member needs each one's.
+     */
     private Source<FetchResponse, NotUsed> apart(Part part, Throwable failure) {
         boolean isOne = part.request().getPartitionsCount() == 1;
         if (isOne || why(GrpcStatuses.cause(failure)).code() == ErrorCode.LEADER_NOT_AVAILABLE)
@@ -191,7 +194,7 @@ public final class RemoteFetch implements Fetch {
                         .build());
     }
 
-    /** What is there anywhere, else the first that comes. */
+    /** Returns the records available on all leaders; if there are none, the first response that has some. */
     @Override
     public CompletionStage<FetchResponse> fetch(FetchRequest request) {
         List<Part> parts = parts(request);
@@ -217,7 +220,7 @@ public final class RemoteFetch implements Fetch {
                 });
     }
 
-    /** The first answer that says something; when none does, all of them together. */
+    /** The first response with any partition, or an empty one if none has. */
     private CompletionStage<FetchResponse> first(List<Part> parts, int waitMillis) {
         CompletableFuture<FetchResponse> first = new CompletableFuture<>();
         List<CompletableFuture<FetchResponse>> answers = new ArrayList<>();
@@ -250,7 +253,7 @@ public final class RemoteFetch implements Fetch {
         return response.build();
     }
 
-    /** What a client is told of a partition when a call to its leader has failed so. */
+    /** The partition error that a client gets when the call to the leader failed. */
     public static Failure failure(Throwable failure) {
         return GrpcStatuses.failure(why(GrpcStatuses.cause(failure)));
     }
@@ -296,7 +299,7 @@ public final class RemoteFetch implements Fetch {
         return affordable < asked ? share.setMaxBytes(affordable) : share;
     }
 
-    /** Empty: for this node. */
+    /** The node to forward to; empty for this node. */
     private Optional<NodeImage> leader(FetchRequest request, PartitionFetch partition) {
         return request.getOnlyHere() ? Optional.empty() : Optional.ofNullable(led.elsewhere(partition(partition)));
     }

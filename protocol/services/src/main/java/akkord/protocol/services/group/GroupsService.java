@@ -97,7 +97,7 @@ public final class GroupsService implements Groups {
                                         (offsets, partitions) -> description(name, described, offsets, partitions)));
     }
 
-    /** What each member reads, by its id. */
+    /** Each member's assigned partitions, by member id. */
     private CompletionStage<Map<String, List<TopicPartition>>> partitions(String name, GroupReply.Described described) {
         return switch (described.type()) {
             case SHARE ->
@@ -147,7 +147,7 @@ public final class GroupsService implements Groups {
                         .toList());
     }
 
-    /** Only of partitions that have been read, or whose keeper says so now. */
+    /** The offsets of a share group, without partitions whose start offset is not known. */
     private List<GroupOffset> ofShares(List<ShareOffsets.Stand> stands) {
         List<GroupOffset> offsets = new ArrayList<>();
         for (ShareOffsets.Stand stand : stands) {
@@ -258,7 +258,7 @@ public final class GroupsService implements Groups {
                 : why;
     }
 
-    /** As the coordinator takes it; a {@link RefusedException} if there is no such partition. */
+    /** Builds the coordinator's form of an offset; throws {@link RefusedException} if there is no such partition. */
     public OffsetToCommit toCommit(String name, int partition, long offset, String note) {
         TopicImage topic = led.topic(name);
         if (partition < 0 || partition >= topic.partitions().size())

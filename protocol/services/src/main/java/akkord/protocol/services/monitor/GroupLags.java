@@ -23,9 +23,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The lag of the groups that this node coordinates. It is measured only when somebody asks, in one round for all who do. Asking
- * wakes a group, so those that rest (no members, and the same offsets as the time before) are asked rarely, and a few at a time.
- * On the monitor's thread only.
+ * The lag of the groups that this node coordinates. Measured only on demand, in one round shared by all callers.
+ * Describing a group wakes its actor, so resting groups (no members, unchanged offsets) are described rarely, and a few
+ * at a time. On the monitor's thread only.
  */
 final class GroupLags {
 
@@ -52,15 +52,15 @@ final class GroupLags {
         this.staleAtNanos = nanos.getAsLong();
     }
 
-    /** Begins a round if one is due. One that takes long goes on, and the answer is that of the one before. */
+    /** Starts a round if one is due. If the round takes too long, returns the previous result while it continues. */
     CompletableFuture<List<GroupLag>> fresh() {
         if (round.isDone() && nanos.getAsLong() - staleAtNanos >= 0) round = newRound();
-        // Half, since another node may be waiting for this answer.
+        // // Half the timeout, since another node may be waiting for this response.
         return round.copy()
                 .completeOnTimeout(latest, context.settings().answerWithin().toMillis() / 2, TimeUnit.MILLISECONDS);
     }
 
-    /** Any group of the cluster, as it is now. */
+    /** Measures the current lag of any group in the cluster. */
     CompletionStage<List<GroupLag>> of(String group) {
         return describe(group)
                 .thenComposeAsync(

@@ -27,7 +27,7 @@ record LocalReplica(PartitionView view, TopicImage topic, PartitionImage decided
                 .filter(LocalReplica::leads);
     }
 
-    /** None for what is left of a deleted topic. */
+    /** Empty for a leftover replica of a deleted topic. */
     private static Optional<LocalReplica> of(LocalPartition local, MetadataImage image) {
         PartitionView view = local.view();
         TopicImage topic = image.topics().get(view.partition().topic());
@@ -43,7 +43,9 @@ record LocalReplica(PartitionView view, TopicImage topic, PartitionImage decided
         return view.role() == PartitionView.Role.LEADER;
     }
 
-    /** As in Kafka only the leader says so, and replicas that a reassignment is adding are not missed. */
+    /**
+     * As in Kafka, only the leader reports this, and replicas that a reassignment is adding do not count as missing.
+     */
     boolean isUnderReplicated() {
         return leads() && inSync() < decided.replicationFactor();
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the service sees of the node.
+ * The node's services for the monitor.
  *
  * @param disks the node's folders without their replicas
  * @param groupsHere the groups that this node coordinates
@@ -48,7 +48,10 @@ public record MonitorContext(
         return inTime(() -> question.apply(peers.apply(node)));
     }
 
-    /** Numbers are wanted most when something is broken, so a part that fails is left out and the rest is given. */
+    /**
+     * Returns empty on a failure or timeout. Metrics matter most when something is broken, so the other parts are still
+     * reported.
+     */
     <A> CompletableFuture<Optional<A>> inTime(Supplier<CompletionStage<A>> question) {
         return CompletableFuture.completedFuture(question)
                 .thenCompose(Supplier::get)

@@ -38,7 +38,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The service Monitor. Any thread: each call goes to the monitor's own. */
+/** The gRPC service {@code Monitor}. Thread-safe: each call runs on the monitor's thread. */
 public final class MonitorService implements Monitor {
 
     public static final String DISPATCHER = "akkord.metrics-dispatcher";
@@ -49,7 +49,7 @@ public final class MonitorService implements Monitor {
     private final Usages usages;
     private final Sampler sampler;
 
-    // Made when they are first needed, so that a start does not wait for their classes.
+    // // Created lazily, so that the node's start does not wait for their classes.
     private final Supplier<PositionLags> positions;
     private final Supplier<GroupLags> lags;
 
@@ -69,10 +69,10 @@ public final class MonitorService implements Monitor {
     }
 
     /**
-     * Begins to sample.
+     * Starts sampling.
      *
-     * @param others the parts of the node that the door does not see
-     * @return ends it, and removes the JMX beans
+     * @param others reporters for the parts of the node that the door does not see
+     * @return an action that stops sampling and removes the JMX beans
      */
     public Supplier<CompletionStage<?>> start(ActorSystem<?> system, List<Reporter> others) {
         reporters.addAll(others);
@@ -155,7 +155,10 @@ public final class MonitorService implements Monitor {
                         .build());
     }
 
-    /** By name, without positions, and once even if it has just moved from one node to another. */
+    /**
+     * Sorts the groups by name, drops their positions, and removes duplicates of a group that has just moved between
+     * nodes.
+     */
     private static Collection<GroupLag> inShort(List<GroupLag> groups) {
         Map<String, GroupLag> byName = new TreeMap<>();
         for (GroupLag group : groups) {

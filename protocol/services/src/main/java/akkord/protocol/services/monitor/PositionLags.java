@@ -32,7 +32,7 @@ final class PositionLags {
 
     private static final Logger LOG = LoggerFactory.getLogger(PositionLags.class);
 
-    /** With the longest names these are well below the bound of a message. */
+    /** Keeps a call well below the message size limit, even with the longest topic names. */
     private static final int POSITIONS_A_CALL = 2000;
 
     private static final int TIMES_REMEMBERED_MAX = 50_000;
@@ -40,7 +40,7 @@ final class PositionLags {
 
     private final MonitorContext context;
 
-    /** So that a group that stands still has no old segment read again and again. */
+    /** Caches timestamps, so that a stalled group does not cause repeated reads of an old segment. */
     private final Cache<Place, Long> times = CacheBuilder.newBuilder()
             .maximumSize(TIMES_REMEMBERED_MAX)
             .expireAfterAccess(Duration.ofMinutes(2))
@@ -52,7 +52,7 @@ final class PositionLags {
         this.context = context;
     }
 
-    /** Each position with its measured form; without those whose leader does not answer. */
+    /** Maps each position to its measurement. Omits positions whose leader does not respond. */
     CompletableFuture<Map<ReadPosition, ReadPosition>> everywhere(Set<ReadPosition> positions) {
         MetadataImage image = context.metadata().image();
         Map<ReadPosition, ReadPosition> measured = new ConcurrentHashMap<>();
@@ -122,7 +122,10 @@ final class PositionLags {
         }
     }
 
-    /** Reads headers only. Markers are passed over: who has read all of a transaction often stands before its marker. */
+    /**
+     * Reads only headers. Skips transaction markers, because a consumer that has read a whole transaction often stands
+     * before its marker.
+     */
     private static long firstTime(LogReader log, long from, long below) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
         long offset = from;

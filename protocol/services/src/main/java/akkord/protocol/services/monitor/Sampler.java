@@ -40,7 +40,10 @@ final class Sampler {
         });
     }
 
-    /** A node that nobody reads by JMX pays for no beans. That the JVM has a server for them says nothing: Ratis makes one. */
+    /**
+     * Registers beans only if JMX seems to be in use. The existence of an MBean server does not show that, because
+     * Ratis creates one.
+     */
     private boolean areBeansWanted() {
         if (context.settings().jmxBeansMax() == 0) return false;
         return context.settings().jmxAlways()
@@ -49,7 +52,7 @@ final class Sampler {
                         .anyMatch(option -> option.startsWith("-javaagent"));
     }
 
-    /** The JDK has no other public sign of a connector that a tool has started by attaching than its thread. */
+    /** Looks for the connector's thread, the JDK's only public sign of a connector that a tool started by attaching. */
     private static boolean hasConnector() {
         ThreadGroup all = Thread.currentThread().getThreadGroup();
         while (all.getParent() != null) all = all.getParent();
@@ -67,7 +70,7 @@ final class Sampler {
         beans.show(now, seconds());
     }
 
-    /** A node that begins anew in this process needs the names of the beans. */
+    /** Removes the beans, so that a node restarted in this process can reuse their names. */
     void stop() {
         stopped = true;
         if (beans != null) beans.removeAll();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What this node holds, and how the answers of several nodes are added up. */
+/** Reports this node's resource usage, and sums the reports of several nodes. */
 final class Usages {
 
     private final MonitorContext context;
@@ -89,7 +89,7 @@ final class Usages {
     }
 
     private static TopicUsage sum(TopicUsage one, TopicUsage other) {
-        // For a moment two nodes may take themselves for the leader.
+        // // Two nodes may briefly both report a partition as its leader.
         Map<Integer, PartitionUsage> partitions = new TreeMap<>();
         for (TopicUsage part : List.of(one, other))
             part.getPartitionsList().forEach(partition -> partitions.put(partition.getPartition(), partition));

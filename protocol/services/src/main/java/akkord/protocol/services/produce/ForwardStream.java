@@ -49,7 +49,7 @@ final class ForwardStream {
         return stream;
     }
 
-    /** Still open, and to the process that is there now. */
+    /** Whether the stream is open and connected to this incarnation of {@code leader}. */
     synchronized boolean isTo(NodeImage leader) {
         return !ended
                 && node.incarnation().equals(leader.incarnation())
@@ -86,7 +86,7 @@ final class ForwardStream {
         client.close();
     }
 
-    /** Whoever still waits hears that it has ended. */
+    /** Closes the stream, which fails the pending requests. */
     void close() {
         client.close();
     }

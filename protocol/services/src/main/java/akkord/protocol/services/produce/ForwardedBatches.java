@@ -19,7 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What of a client's request goes to one partition that another node leads. Any thread. */
+/** The part of a client's request for one partition that another node leads. Any thread. */
 final class ForwardedBatches {
 
     private static final long UNKNOWN = -1;
@@ -43,12 +43,12 @@ final class ForwardedBatches {
         return partition;
     }
 
-    /** Fails when it is not known what has become of it. */
+    /** The leader's result. Fails if the outcome is unknown. */
     CompletableFuture<AppendResult> answer() {
         return answer;
     }
 
-    /** In its link, before {@link #parts}. */
+    /** Sets the request's number within its link. Call before {@link #parts}. */
     void number(long given) {
         number = given;
     }
@@ -84,7 +84,7 @@ final class ForwardedBatches {
         answer.completeExceptionally(why);
     }
 
-    /** As a client would send it. */
+    /** Sends the records as a client's produce request, for a node of an older release. */
     void sendBy(ForwardStream stream) {
         if (request.hasTransaction()) {
             answer.complete(new NotAppended(new Refusal(
@@ -112,7 +112,7 @@ final class ForwardedBatches {
         });
     }
 
-    /** The leader answers with positions, in which only the first of this partition says something new. */
+    /** Converts the leader's response; only its first position is needed. */
     private static AppendResult result(ProduceResponse response, long firstTimestamp) {
         if (response.hasError()) return new NotAppended(refusal(response.getError()));
         RecordPosition first = response.getPositions(0);

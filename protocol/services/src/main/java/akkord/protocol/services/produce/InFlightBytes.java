@@ -10,8 +10,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes of requests the whole door may hold between their arrival and their answer. Whoever asks when
- * too many are held waits in line; one request is always let in, however large. Any thread.
+ * Limits the request bytes that the door holds between arrival and response. Requests over the limit wait in a queue;
+ * one request is always admitted, however large. Thread-safe.
  */
 final class InFlightBytes {
 
@@ -35,7 +35,10 @@ final class InFlightBytes {
         this.waitingMax = waitingMax;
     }
 
-    /** Completes when the bytes may be held; whoever got them gives them back. Fails with {@link RefusedException}. */
+    /**
+     * Completes when the bytes are reserved; release them with {@link #giveBack}. Fails with {@link RefusedException}
+     * if the queue is full.
+     */
     CompletionStage<Void> take(int bytes) {
         synchronized (this) {
             if (line.isEmpty() && fits(bytes)) {
@@ -74,8 +77,8 @@ final class InFlightBytes {
     }
 
     /**
-     * What one stream holds: at most half of what the others leave, but one request however large. So a stream whose partition
-     * is slow to answer leaves room for all others. Who asks waits for the answer before asking again.
+     * One stream's share: at most half of what the others leave, but always one request, however large. A stream with a
+     * slow partition thus leaves room for the others. Only one {@code take} may be pending at a time.
      */
     final class Share {
 

@@ -6,12 +6,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Whose turn it is to take a request without keys, for each topic by itself: with one count for all, topics that
- * are written in step would each keep to some of their partitions. Any thread.
+ * Chooses the partition for requests without keys, round-robin for each topic. With one counter for all, topics written
+ * in step would each use only some of their partitions. Thread-safe.
  */
 final class KeylessTurns {
 
-    /** Many topics were deleted when so many are remembered; all are forgotten then and begin anew. */
+    /** The map is cleared at this size, which it reaches only after many topics were deleted. */
     static final int REMEMBERED_MAX = 20_000;
 
     private final Map<TopicId, AtomicInteger> byTopic = new ConcurrentHashMap<>();
@@ -23,7 +23,7 @@ final class KeylessTurns {
         return Math.floorMod(turn.getAndIncrement(), partitions);
     }
 
-    /** Not all begin with partition 0: most topics of a node that just started have had few requests. */
+    /** Starts at a partition that depends on the topic; otherwise a freshly started node would favour partition 0. */
     private AtomicInteger begin(TopicId topic) {
         if (byTopic.size() >= REMEMBERED_MAX) byTopic.clear();
         return byTopic.computeIfAbsent(topic, id -> new AtomicInteger(id.hashCode()));

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Writes batches that their producer has numbered to partitions which this node leads: those of a transaction, and of a stream. They may
- * come again.
+ * Appends batches with sequence numbers, from transactions and streams, to partitions that this node leads. The batches
+ * may be retries.
  */
 final class NumberedAppends {
 
@@ -36,7 +36,9 @@ final class NumberedAppends {
         this.decompressedBytesMax = decompressedBytesMax;
     }
 
-    /** Who writes: whatever way its batches come, they follow each other. */
+    /**
+     * Identifies the sender to the partition, so that one producer's batches keep their order whichever path they take.
+     */
     private record Writer(long producerId) {}
 
     /** @param transactionalId empty: they are not part of a transaction */
@@ -48,14 +50,20 @@ final class NumberedAppends {
                         : CompletableFuture.completedFuture(answer));
     }
 
-    /** Its last leader may have been lost when others had some of the batches: they are not taken together any more. */
+    /**
+     * Whether a failed leader may have replicated only some of the batches, so that they are no longer accepted
+     * together.
+     */
     private static boolean mayBeHalfThere(ByteBuffer batches, AppendResult answer) {
         return answer instanceof NotAppended not
                 && not.why().code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
                 && RecordBatch.sizeInBytes(batches, batches.position()) < batches.remaining();
     }
 
-    /** One after the other, up to the first that is refused. Others may write in between, so that one offset says nothing. */
+    /**
+     * Appends the batches one by one, up to the first refusal. Reports no base offset, because other producers may
+     * write in between.
+     */
     private CompletableFuture<AppendResult> appendEach(
             LocalPartition to, ByteBuffer batches, String transactionalId, long deadlineMillis) {
         CompletableFuture<AppendResult> last = CompletableFuture.completedFuture(new Appended(-1, -1, -1));
@@ -84,18 +92,21 @@ final class NumberedAppends {
                 : CompletableFuture.completedFuture(answer));
     }
 
-    /** The partition has given the batches the offset that came next, but they lie elsewhere. */
+    /** Whether the batches were duplicates: the partition stamped them with the next offset but reports another. */
     private static boolean isRepeated(ByteBuffer batches, Appended appended) {
         return appended.baseOffset() >= 0
                 && appended.baseOffset() != RecordBatch.baseOffset(batches, batches.position());
     }
 
-    /** A client that gives two requests the same place in its transaction must not lose the second. */
+    /**
+     * Checks that a duplicate has the stored records, so that a client that reuses a transaction position for another
+     * request gets an error instead of losing it.
+     */
     private AppendResult checked(LocalPartition at, ByteBuffer sent, Appended appended) {
         LogReader log = at.view().log();
         if (log == null) return appended;
         LogAnswer<Boolean> isSame = LogAnswer.of(at, () -> isSame(log, sent, appended.baseOffset()));
-        // what cannot be read any more was written all the same
+        // // If the stored records cannot be read any more, trust the duplicate check.
         if (!(isSame instanceof LogAnswer.Given<Boolean> given) || given.value()) return appended;
         return new NotAppended(new Refusal(
                 ErrorCode.INVALID_REQUEST,

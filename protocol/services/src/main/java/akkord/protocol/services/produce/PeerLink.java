@@ -25,12 +25,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node passes on to another one: a stream of requests, each answered by its number as soon as its partition has
- * answered. A node of the release before, which does not know that call, is spoken to as clients do. Any thread.
+ * Forwards requests to another node over one stream. Responses carry the request's number and arrive as soon as the
+ * partition has replied. For a node of the previous release, which lacks this call, it falls back to the clients'
+ * produce stream. Thread-safe.
  */
 final class PeerLink {
 
-    /** So many that do not answer at all leave room for the others. */
+    /** The number of partitions that may stop responding before they fill the link's queue. */
     static final int PARTITIONS_MAX = 16;
 
     private final PeerPorts peers;
@@ -57,7 +58,7 @@ final class PeerLink {
         this.requests = requests;
     }
 
-    /** @param waitingMax requests that one partition may have to answer */
+    /** @param waitingMax the most pending requests for one partition */
     static PeerLink open(PeerPorts peers, NodeImage node, int waitingMax) {
         ActorSystem<?> system = peers.system();
         GrpcClientSettings settings = peers.of(node);
@@ -71,7 +72,7 @@ final class PeerLink {
         return link;
     }
 
-    /** Still open, and to the process that is there now. */
+    /** Whether the link is open and connected to this incarnation of {@code leader}. */
     synchronized boolean isTo(NodeImage leader) {
         boolean isOpen = older == null ? !ended : older.isTo(leader);
         return isOpen
@@ -80,7 +81,7 @@ final class PeerLink {
                 && node.grpcPort() == leader.grpcPort();
     }
 
-    /** Its answer completes, or fails when it is not known what has become of it. */
+    /** Sends the request. Its future completes with the result, or fails if the outcome is unknown. */
     void send(ForwardedBatches request) {
         ForwardStream stream;
         RuntimeException refusal;
@@ -88,19 +89,19 @@ final class PeerLink {
             stream = older;
             refusal = stream == null ? enqueue(request) : null;
         }
-        // not before the lock is free: who hears of it may have locks of its own, and send again at once
+        // // Outside the lock: callbacks may take their own locks and send again at once.
         if (stream != null) request.sendBy(stream);
         else if (refusal != null) request.fail(refusal);
     }
 
-    /** Returns why it cannot be sent. */
+    /** Returns why the request cannot be sent, or null. */
     private @Nullable RuntimeException enqueue(ForwardedBatches request) {
         int before = waitingFor.getOrDefault(request.partition(), 0);
         if (before >= waitingMax) return tooMany("partition " + request.partition());
         long number = ++last;
         request.number(number);
         if (requests.offer(request).equals(QueueOfferResult.dropped())) return tooMany("node " + node.id());
-        // also of a stream that has just failed: whoever ends it looks after what waits
+        // // Register even if the stream has just failed: ended() handles all pending requests.
         waiting.put(number, request);
         waitingFor.put(request.partition(), before + 1);
         request.answer().whenComplete((answer, failure) -> forget(number));
@@ -132,7 +133,7 @@ final class PeerLink {
             waiting.clear();
             waitingFor.clear();
             if (isUnknownThere(failure)) {
-                // it has written nothing of these
+                // // The node lacks the call, so it has written none of these requests.
                 ForwardStream stream = ForwardStream.open(peers, node, waitingMax);
                 left.forEach(request -> request.sendBy(stream));
                 older = stream;
@@ -150,7 +151,7 @@ final class PeerLink {
                 && refused.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
     }
 
-    /** Whoever still waits hears that it has ended. */
+    /** Closes the link, which fails the pending requests. */
     synchronized void close() {
         client.close();
         if (older != null) older.close();

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Writes what other nodes pass on. What it may hold at a time it has for itself: two nodes that wait for each other's clients
- * would wait for ever.
+ * Appends the batches that other nodes forward. Has its own in-flight limit: if it shared the clients', two nodes could
+ * deadlock.
  */
 public final class PeersService implements Peers {
 
@@ -46,7 +46,7 @@ public final class PeersService implements Peers {
                 .mapAsyncUnordered(PeerLink.PARTITIONS_MAX * waitingMax, pending -> pending.answer);
     }
 
-    /** On its way to its partition, in the order of the stream. */
+    /** An append that was sent to its partition, in stream order. */
     private record PendingAppend(CompletionStage<BatchesAppended> answer) {}
 
     private CompletionStage<PendingAppend> begin(ForwardedRequest request) {

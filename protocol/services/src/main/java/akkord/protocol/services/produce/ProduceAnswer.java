@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each record of one request went, in the request's order. All {@code results} are there.
+ * Builds the response with each record's position, in request order. All {@code results} must be complete.
  *
- * @param behind where the transaction goes on in which it was written; null: in none
+ * @param behind the transaction's position after this request; null outside a transaction
  */
 record ProduceAnswer(
         ProduceRequest request,

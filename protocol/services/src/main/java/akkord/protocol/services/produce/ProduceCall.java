@@ -46,7 +46,7 @@ public final class ProduceCall {
 
     private static final int TIMEOUT_MILLIS_DEFAULT = 30_000;
 
-    /** Mostly this node has some; else a controller must be there. */
+    /** The timeout for a producer id. This node usually has spare ones; otherwise it needs the controller. */
     private static final Duration ID_WITHIN = Duration.ofSeconds(1);
 
     /** For this node's metadata to become as new as the metadata that a transaction began with. */
@@ -111,14 +111,14 @@ public final class ProduceCall {
         return producer == null ? (to, batches, deadlineMillis, attempt) -> attempt.get() : producer::append;
     }
 
-    /** A call that writes, for {@link #start}. */
+    /** Creates the per-call state for {@link #start}. */
     WritingCall begin() {
         return WritingCall.begin(transactions);
     }
 
     /**
-     * Who a stream writes as. Null: nobody gives it an id now, or a node does not take numbered batches from others, since it runs an
-     * older version.
+     * Creates an idempotent producer for a stream. Completes with null if no producer id is available, or if a node of
+     * an older release cannot accept forwarded sequence numbers.
      */
     CompletionStage<@Nullable StreamProducer> producer() {
         CompletableFuture<@Nullable StreamProducer> producer = ids.next()
@@ -132,9 +132,9 @@ public final class ProduceCall {
     }
 
     /**
-     * Completes when the records are on their way to their partitions, with what completes with the answer.
+     * Completes once the records are sent to their partitions, with a stage for the response.
      *
-     * @param producer who writes outside of transactions; null: nobody who could do so again
+     * @param producer the idempotent producer outside of transactions; null to write without retries
      */
     CompletionStage<CompletionStage<ProduceResponse>> start(
             ProduceRequest request, WritingCall call, @Nullable StreamProducer producer) {
@@ -226,7 +226,7 @@ public final class ProduceCall {
                 .thenApplyAsync(all -> new ProduceAnswer(request, plan, acks, results, behind).response(), answering);
     }
 
-    /** What another node passes on; nothing but the partition is asked, which may refuse. */
+    /** Appends batches that another node has forwarded. Only the partition validates them. */
     CompletableFuture<AppendResult> append(BatchesPart head, ByteBuffer batches) {
         Acks acks = acks(head.getAcks(), head.getAcksValue());
         long deadlineMillis = SteadyTime.millis() + timeoutMillis(head.getTimeoutMs());
@@ -250,7 +250,7 @@ public final class ProduceCall {
         return result;
     }
 
-    /** One partition after the other, those first that this node can write to; a request is a batch. */
+    /** The next partition in round-robin order, preferring those that this node leads. One request forms one batch. */
     private int nextKeyless(TopicImage topic) {
         int partitions = topic.partitions().size();
         int turn = turns.next(topic.id(), partitions);

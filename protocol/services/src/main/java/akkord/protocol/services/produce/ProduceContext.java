@@ -7,7 +7,7 @@ import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.topic.TopicCreation;
 
-/** What writing needs of its node and of the door. */
+/** The dependencies of the produce calls. */
 public record ProduceContext(
         MetadataCache metadata,
         LocalLeaders leaders,

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteBuffer> batches) {
 
-    /** Between the header of a batch and its first record nothing is lost, so a record alone may be so much smaller. */
+    /** The most bytes that a batch's buffer starts with. */
     private static final int FIRST_BATCH_BYTES_MAX = 64 << 10;
 
     /**
@@ -53,7 +53,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
         return new ProducePlan(partitionOf, timestamps, built);
     }
 
-    /** Of a partition that some of the records go to. */
+    /** The batches for a partition, which must have records. */
     ByteBuffer batchesOf(int partition) {
         return Objects.requireNonNull(batches.get(partition), "records go there")
                 .slice();
@@ -64,7 +64,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
         return record.hasKey() ? PartitionHash.partition(record.getKey().toByteArray(), partitions) : keyless;
     }
 
-    /** The topic's, if it insists on one. */
+    /** The topic's codec if it prescribes one, otherwise the request's. */
     private static BatchCompression codec(ProduceRequest request, TopicSettings settings) {
         return switch (settings.compressionType()) {
             case PRODUCER ->
@@ -88,7 +88,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
         };
     }
 
-    /** The records of one partition: one batch, or as many as its largest size makes of them. */
+    /** One partition's records, split into as many batches as the size limit requires. */
     private static final class Batches {
         private final BatchCompression codec;
         private final int bytesMax;

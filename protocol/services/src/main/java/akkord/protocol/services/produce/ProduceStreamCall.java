@@ -40,7 +40,7 @@ final class ProduceStreamCall {
                 .mapMaterializedValue(ignored -> NotUsed.getInstance());
     }
 
-    /** A request that may be held, or the reason why not. */
+    /** A request and its memory reservation, which may have failed. */
     private record AdmittedRequest(ProduceRequest request, CompletionStage<Void> turn) {}
 
     /** Called by the stream, one request at a time, except for {@link #ended}. */
@@ -54,7 +54,7 @@ final class ProduceStreamCall {
         /** Completes when the request before has been sent to its partitions, or refused. */
         private CompletionStage<?> sent = producer;
 
-        /** Admitted, but not taken on yet: given back if the stream ends in between. Bytes. */
+        /** Bytes admitted but not yet passed to {@link #produce}; released if the stream ends in between. */
         private long unused;
 
         private boolean over;
@@ -72,7 +72,7 @@ final class ProduceStreamCall {
             else unused += bytes;
         }
 
-        /** Whether the bytes are still to be given back by whoever has taken them on. */
+        /** Takes over admitted bytes. False if the stream has ended and already released them. */
         private synchronized boolean used(int bytes) {
             if (!over) unused -= bytes;
             return !over;
@@ -102,7 +102,7 @@ final class ProduceStreamCall {
             return answer.whenComplete((response, failure) -> share.giveBack(bytes));
         }
 
-        /** Noted before the next request is looked at. */
+        /** Records the refusal before the next request is processed. */
         private ProduceResponse refused(ProduceRequest request, Throwable failure) {
             ProduceResponse response = ProduceCall.refused(request, failure);
             note(request, response.getError());

@@ -7,7 +7,7 @@ import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Producer;
 import java.util.concurrent.CompletionStage;
 
-/** The calls of clients that write. Single requests and streams share one bound on the bytes that are held. */
+/** The gRPC service {@code Producer}. Single requests and streams share one limit on in-flight bytes. */
 public final class ProducerService implements Producer {
 
     private final ProduceCall produce;

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Passes on what other nodes lead: a link to each of them, which keeps the order in which requests came, and is opened when
- * there is something to pass on.
+ * Forwards writes to the nodes that lead their partitions, over one link for each node, which keeps the order of
+ * requests and is opened on first use.
  */
 final class RemoteProduce {
 
@@ -45,7 +45,7 @@ final class RemoteProduce {
     CompletableFuture<AppendResult> produce(
             NodeImage leader, ProduceRequest request, ProducePlan plan, int partition, Duration atMost) {
         ForwardedBatches passed = new ForwardedBatches(request, plan, partition, partBytesMax);
-        // later than its client is told, only so that it does not take room for ever
+        // // Later than the client's timeout; this only frees the request's slot.
         long millis = atMost.plus(slack).toMillis();
         CompletableFuture<AppendResult> answer = passed.answer().orTimeout(millis, TimeUnit.MILLISECONDS);
         CompletableFuture<Boolean> replaced = leaders.whenReplaced(leader, List.of(passed.partition()));

@@ -29,8 +29,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks through a partition that this node leads: a step at a time, on the threads kept for that, and only while its client has room
- * for what is found. It fails when this node does not lead any more; whoever asks goes on with the next leader.
+ * Searches a partition that this node leads, step by step on the query threads, and only while the client has demand.
+ * Fails when this node loses leadership; the caller continues at the next leader.
  */
 final class LocalQuery {
 
@@ -59,7 +59,7 @@ final class LocalQuery {
         this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
     }
 
-    /** @param request whose other partitions are left out */
+    /** @param request its other partitions are ignored */
     static Source<QueryResponse, NotUsed> source(
             QueryContext context,
             SpareTime spareTime,
@@ -127,7 +127,7 @@ final class LocalQuery {
                 context.settings().batchDecompressedBytesMax());
     }
 
-    /** Of a step: some pieces of the log, with room for others in between. */
+    /** One step's time slice: reads several pieces of the log, and yields to other work in between. */
     private final class Turn {
 
         private final long untilNanos;

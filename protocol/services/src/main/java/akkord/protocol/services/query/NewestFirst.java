@@ -10,18 +10,18 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Brings the answers of several partitions, each of which begins with its end, into the order of their records' times. A partition
- * holds up the others only as long as it may still have something later: its progress says what is the latest that is left.
+ * Merges the newest-first responses of several partitions by timestamp. A partition delays the others only while it may
+ * still have a later record; its progress carries its latest remaining timestamp.
  */
 final class NewestFirst {
 
-    /** Answers that have waited for their reader go together, up to so many bytes. */
+    /** Responses that wait for their reader are combined up to this size. */
     private static final long ANSWER_BYTES = 64 << 10;
 
     private static final Comparator<TimedAnswer> LATEST_FIRST =
             Comparator.comparingLong(TimedAnswer::millis).reversed();
 
-    /** @param millis nothing later comes of its partition, unless its records are not in the order of their times */
+    /** @param millis the partition has no later record to come, unless its timestamps are out of order */
     record TimedAnswer(long millis, QueryResponse answer) {}
 
     private NewestFirst() {}
@@ -45,7 +45,7 @@ final class NewestFirst {
                 .mergeSorted(merged(partitions.subList(count / 2, count)), LATEST_FIRST);
     }
 
-    /** Each record alone, and behind them how far the partition is. */
+    /** Splits a response into single records, followed by the partition's progress. */
     static List<TimedAnswer> timed(QueryResponse answer) {
         List<TimedAnswer> all = new ArrayList<>(answer.getRecordsCount() + 1);
         for (FoundRecord record : answer.getRecordsList())
@@ -54,7 +54,7 @@ final class NewestFirst {
                     QueryResponse.newBuilder().addRecords(record).build()));
         for (QueryProgress progress : answer.getProgressList())
             all.add(new TimedAnswer(
-                    // what has ended, or may have anything, is not to wait
+                    // // Progress without a timestamp bound is passed on at once.
                     progress.hasLatestLeftMs() ? progress.getLatestLeftMs() : Long.MAX_VALUE,
                     QueryResponse.newBuilder().addProgress(progress).build()));
         return all;

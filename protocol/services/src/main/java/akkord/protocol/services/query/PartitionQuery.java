@@ -22,8 +22,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A query's way through one partition, wherever that is led: when its leader is another one, or cannot be asked, the query goes on
- * where it was. What cannot be looked through for long is an answer, too.
+ * Runs a query on one partition at its leader, and resumes where it was if the leader changes or cannot be reached. A
+ * lasting failure is reported as a response with an error.
  */
 final class PartitionQuery {
 
@@ -98,7 +98,7 @@ final class PartitionQuery {
                     "topic \"" + partition.topic() + "\" was deleted and made anew meanwhile");
         NodeImage leader = context.leaders().elsewhere(partition);
         if (leader == null) return LocalQuery.source(context, spareTime, partition, topicId, rest);
-        // one that has stopped without a word, as by a loss of power, never says that another one leads by now
+        // // Poll the metadata: a leader that died silently, as by a power loss, never ends the stream.
         Source<QueryResponse, ?> ended = Source.tick(LOOK_EVERY, LOOK_EVERY, leader)
                 .mapConcat(asked -> {
                     if (isLedBy(asked)) return List.of();
@@ -113,7 +113,7 @@ final class PartitionQuery {
         return now != null && now.id() == node.id() && now.incarnation().equals(node.incarnation());
     }
 
-    /** What is left is asked for when this attempt fails. */
+    /** Narrows the request to the remaining offsets, for a retry. */
     private QueryResponse advanced(QueryResponse answer) {
         QueryProgress progress = answer.getProgress(answer.getProgressCount() - 1);
         QueryRequest.Builder next = rest.toBuilder()
@@ -127,7 +127,7 @@ final class PartitionQuery {
         return answer;
     }
 
-    /** A node that stops may end its streams as if all were well. */
+    /** Fails an unfinished query, because a stopping node may end its streams normally. */
     private Source<QueryResponse, NotUsed> end() {
         if (isOver) return Source.empty();
         throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "the node that leads " + partition + " has stopped");

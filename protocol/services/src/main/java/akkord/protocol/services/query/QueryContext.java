@@ -9,11 +9,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * What queries see of the node and its door.
+ * The dependencies of queries.
  *
- * @param peers asks another node
- * @param failure how a client is told why a partition cannot be looked through
- * @param readers where logs are read
+ * @param peers the query service on another node
+ * @param failure maps an exception to a partition's error for the client
+ * @param readers the threads that read logs
  */
 public record QueryContext(
         LocalLeaders leaders,

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
-/** Takes queries, has each partition looked through, and gives what is found in one stream. */
+/** The gRPC service {@code Query}: searches each partition and merges the results into one stream. */
 public final class QueryService implements Query {
 
     private final QueryContext context;
@@ -50,7 +50,7 @@ public final class QueryService implements Query {
                     ? LocalQuery.source(context, spareTime, partition, id, request)
                     : PartitionQuery.source(context, spareTime, partition, id, request, leaderWithin);
         };
-        // the node that the client has asked counts it
+        // // A forwarded query is counted by the node that the client called.
         if (in.getOnlyHere()) return together(in, partitions, source);
         // An older leader would ignore these fields, and miss records without an error.
         if (in.getIgnoreCase() || in.getUncommitted())
@@ -104,7 +104,7 @@ public final class QueryService implements Query {
         Source<QueryResponse, NotUsed> all = in.getNewestFirst()
                 ? NewestFirst.of(each)
                 : Source.from(each).flatMapMerge(settings.partitionsAtATime(), one -> one);
-        // unsigned: more than there ever are is as good as all
+        // // The field is unsigned, so a negative value is effectively unlimited.
         return in.getMaxRecords() <= 0 ? all : FirstRecords.of(all, in.getMaxRecords());
     }
 

@@ -42,8 +42,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What every gRPC method needs: the same as the Kafka request that does the same. A method without a row is refused to everybody.
- * Rights are checked before anything is looked up, so a refusal does not tell whether the thing exists.
+ * The rights that each gRPC method requires: those of the equivalent Kafka request. A method without a row is always
+ * refused. Rights are checked before any lookup, so a refusal does not reveal whether a resource exists.
  */
 public final class MethodRights {
     private static final Map<String, MethodRow> ROWS = table(
@@ -129,7 +129,7 @@ public final class MethodRights {
             row("Balance/Drain").needsOnCluster(ALTER).shows(VisibleParts::plan),
             row("Balance/Undrain").needsOnCluster(ALTER).shows(VisibleParts::plan),
             row("Balance/Unpin").needsOnCluster(ALTER).shows(VisibleParts::plan),
-            // backups show and change everything: they are for those who could give themselves any ACL
+            // // Backups read and change everything, so they need the right that can also grant any ACL.
             row("Backups/Hold").needsOnCluster(ALTER),
             row("Backups/ListUnfinished").needsOnCluster(ALTER),
             row("Backups/DescribeContents").needsOnCluster(ALTER),

@@ -15,13 +15,14 @@ import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row of {@link MethodRights}. The functions take the messages of the row's method; one for another type fails every call.
+ * One row of {@link MethodRights}. The functions take the messages of the row's method; a function for another type
+ * fails every call.
  *
- * @param method as gRPC names it: {@code akkord.v1.Topics/Create}
- * @param check of every request; throws a RefusedException, or returns the request as the service may have it
- * @param filter of every answer; returns what the caller may see of it, null if nothing
- * @param quota what it counts against besides request time: bytes of requests, bytes of answers, or {@code partitions}
- * @param partitions that a request would create or delete
+ * @param method the gRPC name, such as {@code akkord.v1.Topics/Create}
+ * @param check checks each request; throws a RefusedException, or returns the request, possibly restricted
+ * @param filter returns the part of each response that the caller may see; null if none
+ * @param quota the quota charged besides request time: for request bytes, response bytes, or {@code partitions}
+ * @param partitions the number of partitions that a request would create or delete
  */
 public record MethodRow(
         String method,
@@ -31,23 +32,23 @@ public record MethodRow(
         @Nullable QuotaKind quota,
         ToLongBiFunction<Message, PartitionCounts> partitions) {
 
-    /** Who gets as far as the check. */
+    /** The callers that are admitted to the check. */
     public enum Audience {
         /** Also without credentials. */
         ANYBODY,
         USERS,
-        /** Where there is an authorizer: no ACL can allow it. */
+        /** Only nodes, if there is an authorizer; no ACL can grant it. */
         NODES
     }
 
-    /** What a caller may see of an answer; null, in a stream, if nothing. */
+    /** Returns the part of a response that a caller may see; in a stream, null drops the message. */
     @FunctionalInterface
     public interface Filter<R> {
         @Nullable
         R visible(Rights rights, R answer);
     }
 
-    /** For every user, until something is added. */
+    /** A row that admits every user, until checks are added. */
     static MethodRow of(String method) {
         return new MethodRow(
                 method,

@@ -16,7 +16,7 @@ import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
 import java.util.List;
 
-/** Numbers of a topic or group are for those who may describe it. */
+/** The metrics of a topic or group require DESCRIBE on it. */
 final class MonitorRights {
 
     private MonitorRights() {}

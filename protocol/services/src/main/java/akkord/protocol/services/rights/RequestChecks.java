@@ -12,11 +12,14 @@ import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import java.util.stream.Stream;
 
-/** The needs that depend on what a request says. Each throws a RefusedException. */
+/** Checks of rights that depend on a request's contents. Each throws a RefusedException. */
 final class RequestChecks {
     private RequestChecks() {}
 
-    /** Whether the topic exists is not asked here: it may be deleted before the request is written. */
+    /**
+     * Does not look up whether the topic exists, because it may be deleted before the write. Instead it forbids
+     * auto-creation to a caller without that right.
+     */
     static ProduceRequest produce(Rights rights, ProduceRequest request) {
         if (request.hasTransaction())
             rights.require(
@@ -53,7 +56,10 @@ final class RequestChecks {
                 operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : Resource.topic(topic));
     }
 
-    /** By its id it is what a new producer of that id does; a marker for one that hangs is written around the coordinator. */
+    /**
+     * Aborting by transactional id needs WRITE on it, like a new producer. Aborting a hanging transaction bypasses the
+     * coordinator and needs ALTER on the cluster.
+     */
     static void forceAbort(Rights rights, ForceAbortRequest request) {
         if (request.hasHanging()) rights.require(Operation.ALTER, Resource.CLUSTER);
         else rights.require(Operation.WRITE, Resource.transactionalId(request.getTransactionalId()));

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which lines of the cluster log a caller may read. They are sentences that may name any topic, so a kind that is not listed here is
- * shown only to those who may describe all topics, and not if it has a word in it that is denied to them.
+ * Filters the cluster log for a caller. Its free text may name any topic, so a kind not listed here is shown only to
+ * callers that may describe all topics, and only if none of its words is a topic denied to them.
  */
 final class VisibleEvents {
     /** These name no topic but the one in their details. */

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 
 /** Answers without the topics, groups, transactional ids and settings that the caller may not describe. */
 final class VisibleParts {
-    /** Where an empty text would mean something: that a transaction hangs, that a folder is well. */
+    /** Replaces hidden text, since an empty text would mean that a transaction hangs or that a folder is healthy. */
     private static final String HIDDEN = "(hidden)";
 
     private VisibleParts() {}
@@ -76,7 +76,7 @@ final class VisibleParts {
         return visible.build();
     }
 
-    /** As in Kafka, whoever may describe the cluster may list all groups. */
+    /** As in Kafka, DESCRIBE on the cluster allows listing all groups. */
     static ListGroupsResponse groups(Rights rights, ListGroupsResponse all) {
         if (rights.sees(Resource.CLUSTER)) return all;
         return all.toBuilder()
@@ -192,7 +192,7 @@ final class VisibleParts {
                 .build();
     }
 
-    /** It may name any topic, or a partition's file. */
+    /** Hides free text unless the caller may read it, since it may name any topic or a partition's file. */
     static String sentence(Rights rights, String text) {
         return text.isEmpty() || VisibleEvents.mayRead(rights, text) ? text : HIDDEN;
     }

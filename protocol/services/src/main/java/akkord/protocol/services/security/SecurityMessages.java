@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Between the messages of security.proto and the values that the controller keeps. An unknown word is refused. */
+/** Converts between the messages of security.proto and the controller's values. Refuses unknown names. */
 final class SecurityMessages {
     private static final Comparator<AclRule> ORDER = Comparator.comparing(AclRule::getPrincipal)
             .thenComparing(AclRule::getResourceType)

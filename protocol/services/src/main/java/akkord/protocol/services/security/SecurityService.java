@@ -37,13 +37,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Lists come from this node's image; a change is answered once that shows it. */
+/** The gRPC service {@code Security}. Lists come from this node's metadata; a change is answered once that shows it. */
 public final class SecurityService implements Security {
     private final SecurityAdmin admin;
     private final MetadataCache metadata;
     private final Executor hashing;
 
-    /** @param hashing may be held for the milliseconds that a password takes */
+    /** @param hashing may be blocked for the milliseconds that hashing a password takes */
     public SecurityService(SecurityAdmin admin, MetadataCache metadata, Executor hashing) {
         this.admin = admin;
         this.metadata = metadata;

@@ -8,10 +8,10 @@ import akkord.protocol.services.common.LocalLeaders;
 import java.time.Duration;
 
 /**
- * What calls about topics need of their node.
+ * The node's services for calls about topics.
  *
- * @param servesWithin how long a client is kept waiting until a topic serves, or this node shows a change
- * @param servesCheckInterval between two looks at the partitions meanwhile
+ * @param servesWithin how long a response waits until a topic is ready or this node's metadata shows a change
+ * @param servesCheckInterval the interval at which the partitions are polled meanwhile
  */
 public record TopicContext(
         int nodeId,

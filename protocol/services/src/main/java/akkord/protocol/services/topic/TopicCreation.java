@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Topics that come to be, asked for or on first use, and the wait until they serve. */
+/** Creates topics, on request or on first use, and waits until they are ready. */
 public final class TopicCreation {
 
     private final ActorSystem<?> system;
@@ -53,7 +53,7 @@ public final class TopicCreation {
         return opened(led.topic(name));
     }
 
-    /** A topic of the default size; one that somebody else has just made may have other settings. */
+    /** Creates a topic of the default size, or returns one created concurrently, which may have other settings. */
     public CompletionStage<TopicImage> orExisting(String name, Map<String, String> config) {
         return create(new NewTopic(name, -1, -1, List.of(), config, false), false)
                 .thenCompose(result -> {
@@ -63,7 +63,10 @@ public final class TopicCreation {
                 });
     }
 
-    /** Somebody else may just have made it: then it is worth a moment. What is offline is told as such, by the write. */
+    /**
+     * Waits for local replicas that do not exist yet, as for a topic just created. An offline replica is left for the
+     * write to report.
+     */
     private CompletionStage<TopicImage> opened(TopicImage topic) {
         for (int number = 0; number < topic.partitions().size(); number++) {
             boolean here = topic.partitions().get(number).leader() == context.nodeId();
@@ -74,7 +77,7 @@ public final class TopicCreation {
         return CompletableFuture.completedFuture(topic);
     }
 
-    /** What the controller says to it. */
+    /** Asks the controller to create the topic. */
     CompletionStage<TopicResult> create(NewTopic topic, boolean validateOnly) {
         return context.controller()
                 .<TopicResults>ask(replyTo -> new CreateTopics(List.of(topic), validateOnly, replyTo))
@@ -114,7 +117,7 @@ public final class TopicCreation {
         return context.metadata().await(image -> image.version() >= result.version(), context.servesWithin());
     }
 
-    /** The partitions led by this node come up without a message to us: look again until they have. */
+    /** Polls until the partitions led here are ready, since they send no notification. */
     private CompletionStage<TopicImage> servingHere(String name, long deadlineNanos) {
         TopicImage topic = led.topic(name);
         if (allServe(topic)) return CompletableFuture.completedFuture(topic);

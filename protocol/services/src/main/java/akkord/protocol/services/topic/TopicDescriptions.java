@@ -13,7 +13,7 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
 import org.jspecify.annotations.Nullable;
 
-/** Topics as clients see them: what the metadata says, and of the partitions here also what they hold. */
+/** Describes topics from the metadata, with offsets and sizes for the partitions that this node leads. */
 final class TopicDescriptions {
 
     private final TopicContext context;

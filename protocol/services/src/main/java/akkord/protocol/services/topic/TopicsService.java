@@ -40,7 +40,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The calls about topics: each asks the controller and answers when this node knows the outcome. */
+/**
+ * The gRPC service {@code Topics}. Changes go to the controller and are answered once this node's metadata shows them.
+ */
 public final class TopicsService implements Topics {
 
     private final TopicContext context;
@@ -142,7 +144,7 @@ public final class TopicsService implements Topics {
         return result;
     }
 
-    /** What would have been made. */
+    /** Describes the topic that a validate-only request would create. */
     private static TopicDescription planned(TopicResult result) {
         TopicDescription.Builder description = TopicDescription.newBuilder();
         if (result.name() != null) description.setName(result.name());

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks coordinators of transactional ids, and waits while they are busy with the end of the transaction before. */
+/** Sends requests to transaction coordinators, and retries while the previous transaction is still ending. */
 final class CoordinatorCalls {
 
     private final TransactionAccess coordinators;
@@ -28,7 +28,7 @@ final class CoordinatorCalls {
         this.settings = settings;
     }
 
-    /** @param why of an answer that is a refusal; fails with it */
+    /** @param why extracts a reply's refusal, with which the call fails */
     <R> CompletionStage<R> ask(
             String transactionalId,
             Function<R, @Nullable Refusal> why,
@@ -36,7 +36,7 @@ final class CoordinatorCalls {
         return patiently(() -> coordinators.ask(transactionalId, command), why);
     }
 
-    /** The same of any question that may be put again. */
+    /** Retries any idempotent request on CONCURRENT_TRANSACTIONS, up to a deadline. */
     <R> CompletionStage<R> patiently(Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why) {
         return patiently(question, why, SteadyTime.millis() + settings.busyMax().toMillis());
     }
@@ -52,7 +52,7 @@ final class CoordinatorCalls {
         });
     }
 
-    /** Completes when everybody has heard how the last transaction has ended, or that takes too long or is not known. */
+    /** Completes when the last transaction's outcome has reached all participants, or on a timeout or failure. */
     CompletionStage<Void> readable(String transactionalId) {
         long deadlineMillis = SteadyTime.millis() + settings.readableWithin().toMillis();
         return readable(transactionalId, deadlineMillis).exceptionally(unknown -> null);

@@ -37,12 +37,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** What is open in partitions, asked of their leaders: a transaction that its coordinator has forgotten shows only there. */
+/**
+ * Lists and aborts the open transactions in partitions, at their leaders. A transaction that its coordinator has
+ * forgotten shows only there.
+ */
 public final class OpenTransactions {
 
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
 
-    /** Its coordinator will have it end. */
+    /** The phases in which the coordinator will end the transaction. */
     private static final Set<TransactionPhase> LOOKED_AFTER =
             EnumSet.of(TransactionPhase.ONGOING, TransactionPhase.PREPARE_COMMIT, TransactionPhase.PREPARE_ABORT);
 
@@ -95,7 +98,10 @@ public final class OpenTransactions {
         return all;
     }
 
-    /** With the transactional ids; without one only what is still open after no coordinator has known of it. */
+    /**
+     * The open transactions with their transactional ids. One that no coordinator knows is listed only if it is still
+     * open in a second check.
+     */
     private CompletionStage<List<OpenTransaction>> lookedAfter(List<LocalPartition> partitions) {
         return open(partitions).thenCompose(found -> {
             if (found.isEmpty()) return CompletableFuture.completedFuture(found);
@@ -194,7 +200,7 @@ public final class OpenTransactions {
         });
     }
 
-    /** What that node refuses, the client is told as it stands. */
+    /** Calls another node. Its errors reach the client unchanged. */
     private <R> CompletionStage<R> at(NodeImage node, Function<TransactionsClient, CompletionStage<R>> question) {
         GrpcClientSettings settings = peers.of(node).withDeadline(ANSWER_WITHIN);
         TransactionsClient client = TransactionsClient.create(settings, peers.system());

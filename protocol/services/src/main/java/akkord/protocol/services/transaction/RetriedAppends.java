@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one call writes in transactions. It can be written again without doubling anything, so that clients see nothing of a
- * leader that changes; and to each partition it goes in the order of the call. Any thread.
+ * Retries one call's transactional writes, which are idempotent, so that clients do not notice leader changes. Keeps
+ * the call's order for each partition. Thread-safe.
  */
 public final class RetriedAppends {
 
-    /** What passes: others lead or coordinate soon. */
+    /** Retriable errors: another leader or coordinator will take over soon. */
     private static final Set<ErrorCode> FOR_A_MOMENT = EnumSet.of(
             ErrorCode.NOT_LEADER_OR_FOLLOWER,
             ErrorCode.LEADER_NOT_AVAILABLE,

@@ -20,13 +20,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How far the writing of one transaction has come, as its client carries it from call to call. The same request at the same
- * position becomes the same batches, with the same sequence numbers, at whatever node: so the partitions know again what they
- * have, and refuse what would leave a gap.
+ * A transaction's write position, which its client carries from call to call. The same request at the same position
+ * yields the same batches and sequence numbers on any node, so partitions detect duplicates and refuse gaps.
  */
 public record TransactionPosition(String transactionalId, TransactionState state) {
 
-    /** Nothing is written yet. @param image fixes the partition counts for the whole transaction */
+    /**
+     * The position before the first write.
+     *
+     * @param image fixes the partition counts for the whole transaction
+     */
     public static TransactionPosition begun(String transactionalId, long producerId, short epoch, MetadataImage image) {
         return new TransactionPosition(
                 transactionalId,
@@ -37,7 +40,11 @@ public record TransactionPosition(String transactionalId, TransactionState state
                         .build());
     }
 
-    /** What a client has been given. @throws RefusedException it is nothing of the kind */
+    /**
+     * Parses the position that a client sent back.
+     *
+     * @throws RefusedException if it is malformed
+     */
     public static TransactionPosition of(Transaction given) {
         if (given.getTransactionalId().isEmpty()) throw unknown();
         try {
@@ -151,7 +158,7 @@ public record TransactionPosition(String transactionalId, TransactionState state
         return sequence;
     }
 
-    /** -1: nothing has been written to it. */
+    /** The topic's index in the state; -1 if the transaction has not written to it. */
     private int place(TopicImage topic) {
         for (int i = 0; i < state.getTopicsCount(); i++) {
             TopicInTransaction written = state.getTopics(i);

@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What transactions see of the node and its door.
+ * The dependencies of the transaction calls.
  *
- * @param offsets as a group's coordinator takes them; refuses what names no partition
+ * @param offsets converts a position for the group coordinator; refuses unknown partitions
  */
 public record TransactionsContext(
         TransactionAccess coordinators,

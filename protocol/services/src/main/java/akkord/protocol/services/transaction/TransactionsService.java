@@ -88,7 +88,7 @@ public final class TransactionsService implements Transactions {
                 ErrorCode.INVALID_REQUEST, "a transaction needs a transactional id, which names its writer");
     }
 
-    /** Whoever has the id is refused from then on, and its transaction aborted. */
+    /** Fences the id's current producer and aborts its open transaction. */
     private CompletionStage<TransactionReply.ProducerGiven> fence(
             String id, int timeoutMillis, @Nullable RequestNumber number) {
         TransactionRequest.InitProducer anew = new TransactionRequest.InitProducer(
@@ -118,8 +118,8 @@ public final class TransactionsService implements Transactions {
                         () -> context.groups()
                                 .<GroupReply.OffsetsCommitted>ask(
                                         group,
-                                        // it asks a coordinator, which may let it wait for the end of the last
-                                        // transaction
+                                        // // The group asks the transaction coordinator, which may wait for the
+                                        // previous transaction to end.
                                         context.settings().busyMax(),
                                         replyTo -> new GroupCommand.CommitInTransaction(
                                                 commit, producer, position.producerId(), position.epoch(), replyTo)),
@@ -137,7 +137,7 @@ public final class TransactionsService implements Transactions {
                 .orElse(null);
     }
 
-    /** A group that is not there has no members either, which is all that its coordinator says. */
+    /** Explains UNKNOWN_MEMBER_ID, which the coordinator also returns for a group that does not exist. */
     private <R> CompletionStage<R> explained(Throwable failure, String group, boolean isMember) {
         Throwable cause = GrpcStatuses.cause(failure);
         boolean isUnknown =
@@ -172,7 +172,7 @@ public final class TransactionsService implements Transactions {
                         AbortTransactionResponse.newBuilder().setNext(next).build());
     }
 
-    /** @return the next one */
+    /** @return the producer's next transaction */
     private CompletionStage<Transaction> end(Transaction transaction, boolean commits) {
         TransactionPosition position = TransactionPosition.of(transaction);
         String id = position.transactionalId();
@@ -225,7 +225,7 @@ public final class TransactionsService implements Transactions {
         });
     }
 
-    /** Fails unless there is one. */
+    /** Fails if the transactional id does not exist. */
     private CompletionStage<TransactionReply.Described> described(String id) {
         return context.coordinators()
                 .<TransactionReply.Described>ask(id, TransactionCommand.Describe::new)

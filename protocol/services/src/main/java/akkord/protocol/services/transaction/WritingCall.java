@@ -1,6 +1,6 @@
 package akkord.protocol.services.transaction;
 
-/** What one call, of one request or a stream of them, writes in transactions. */
+/** The transactional write state of one unary or streaming call. */
 public record WritingCall(WrittenPositions positions, RetriedAppends appends) {
 
     public static WritingCall begin(TransactionsSettings settings) {

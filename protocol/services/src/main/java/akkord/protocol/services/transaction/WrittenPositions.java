@@ -11,24 +11,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the transactions stand that requests of one call write in: on a stream each request follows the one before, whose
- * answer its client has not seen yet. Behind a request that was refused, nothing more is taken: it would have the place of
- * what is to be sent again. What is behind one that is worth sending again is refused in the same way. Any thread.
+ * Tracks the transaction positions within one call: on a stream, each request follows the previous one, whose response
+ * the client has not seen yet. After a refused request, later ones are refused too, since they would take the place of
+ * its retry; if that error was retriable, they get the same error. Thread-safe.
  */
 public final class WrittenPositions {
 
-    /** Whose requests a client makes again as they were. */
+    /** The statuses after which a client resends its request unchanged. */
     private static final Set<Integer> PASSING =
             Set.of(Status.Code.UNAVAILABLE.value(), Status.Code.DEADLINE_EXCEEDED.value());
 
-    /** @param refusal of the first request that was refused since; null: of none */
+    /** @param refusal the transaction's first refusal, or null */
     private record LastWrite(
             TransactionPosition position, @Nullable Failure refusal) {}
 
-    /** By producer: one that goes on to its next transaction needs its last no more. */
+    /** By producer id; a producer's next transaction replaces its previous one. */
     private final Map<Long, LastWrite> last = new HashMap<>();
 
-    /** Where a request begins to write, of which a client has given {@code transaction}. */
+    /** The position at which a request that carries {@code transaction} starts to write. */
     public synchronized TransactionPosition next(Transaction transaction) {
         TransactionPosition given = TransactionPosition.of(transaction);
         LastWrite before = last.get(given.producerId());
@@ -62,7 +62,7 @@ public final class WrittenPositions {
         last.put(given.producerId(), new LastWrite(given, first == null ? why : first));
     }
 
-    /** Of the same transaction, before this. */
+    /** An earlier refusal in the same transaction, or null. */
     private @Nullable Failure refusal(TransactionPosition position) {
         LastWrite before = last.get(position.producerId());
         return before != null && before.position.epoch() == position.epoch() ? before.refusal : null;

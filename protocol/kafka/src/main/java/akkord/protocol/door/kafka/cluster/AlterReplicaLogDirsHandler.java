@@ -18,8 +18,8 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterRepl
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Has replicas moved between the folders of this node; how far that is, DescribeLogDirs tells. One that the node does not have
- * yet will be made in the folder named, and is refused as Kafka does it, so that tools ask again.
+ * Moves replicas between this node's folders; DescribeLogDirs shows the progress. For a replica that the node does not
+ * have yet, it remembers the folder and, like Kafka, returns an error on which tools retry.
  */
 final class AlterReplicaLogDirsHandler implements RequestHandler<AlterReplicaLogDirsRequestData> {
 

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Says which request kinds and versions are offered, also to a client of the future. */
+/** Lists the supported request kinds and versions, also to clients newer than this node. */
 final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequestData> {
 
     private static final short FIRST = 0;
@@ -47,7 +47,7 @@ final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequestData>
         call.answer(response);
     }
 
-    /** A client may name the node it means to speak to; one that was led astray must start over. */
+    /** A client may name the cluster and node that it expects; on a mismatch it must bootstrap again. */
     private Errors check(Call call, ApiVersionsRequestData request) {
         boolean named = SOFTWARE.matcher(request.clientSoftwareName()).matches()
                 && SOFTWARE.matcher(request.clientSoftwareVersion()).matches();

@@ -5,7 +5,7 @@ import akkord.protocol.door.kafka.handler.JournalQuorum;
 import akkord.protocol.door.kafka.handler.NodeState;
 import akkord.protocol.partition.LogFolders;
 
-/** What requests about the cluster and its nodes need of their node. */
+/** The node's services for requests about the cluster and its nodes. */
 public interface ClusterContext extends NodeState {
 
     ControllerAccess controller();
@@ -13,7 +13,7 @@ public interface ClusterContext extends NodeState {
     /** Where the logs are. */
     LogFolders logFolders();
 
-    /** Who votes on the cluster's decisions, if this node knows. */
+    /** This node's view of the journal's quorum. */
     default JournalQuorum quorum() {
         return JournalQuorum.UNKNOWN;
     }

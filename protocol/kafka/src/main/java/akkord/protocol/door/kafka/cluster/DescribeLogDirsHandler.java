@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says of each folder of this node how much its disk has, and how much each replica there takes. */
+/** Reports the disk space of each of this node's folders and the size of each replica in it. */
 final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequestData> {
 
     private static final Logger LOG = LoggerFactory.getLogger(DescribeLogDirsHandler.class);
@@ -78,7 +78,7 @@ final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequ
         }
     }
 
-    /** Null: all there are. */
+    /** The requested partitions; null for all. */
     private static @Nullable Set<TopicPartition> wanted(DescribeLogDirsRequestData request) {
         if (request.topics() == null) return null;
         Set<TopicPartition> wanted = new HashSet<>();
@@ -106,7 +106,7 @@ final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequ
                 .setIsFutureKey(false);
     }
 
-    /** On its way to that folder: the lag is what the replica has and the copy lacks. */
+    /** Describes a copy that is being moved to another folder. Its lag is measured against the replica. */
     private DescribeLogDirsPartition copy(Move move) {
         LocalPartition replica = context.partitions().find(move.partition());
         long end = replica == null ? move.endOffset() : replica.view().logEndOffset();

@@ -20,10 +20,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Who votes in the journal that the cluster's decisions are kept in, and who leads it. Kafka's tools ask for it by
- * the name Kafka's own has.
- */
+/** Describes the voters and the leader of the cluster's journal, under the topic name that Kafka's tools ask for. */
 final class DescribeQuorumHandler implements RequestHandler<DescribeQuorumRequestData> {
 
     private static final String TOPIC = "__cluster_metadata";

@@ -11,7 +11,7 @@ import akkord.protocol.door.kafka.handler.Failures;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 
-/** Has the cluster forget a node that is gone for good. */
+/** Removes a node that is permanently gone from the cluster. */
 final class UnregisterBrokerHandler implements RequestHandler<UnregisterBrokerRequestData> {
 
     private final ClusterContext context;
@@ -36,7 +36,7 @@ final class UnregisterBrokerHandler implements RequestHandler<UnregisterBrokerRe
                 });
     }
 
-    /** The controller says no with a sentence: a node that is there is not forgotten. */
+    /** Maps the controller's error message, such as that the node is still running, to INVALID_REQUEST. */
     private static Refusal refusal(Throwable why) {
         return why instanceof StatusReply.ErrorMessage said
                 ? new Refusal(ErrorCode.INVALID_REQUEST, String.valueOf(said.getMessage()))

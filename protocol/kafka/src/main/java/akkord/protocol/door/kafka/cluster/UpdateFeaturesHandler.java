@@ -40,7 +40,7 @@ final class UpdateFeaturesHandler implements RequestHandler<UpdateFeaturesReques
         int wanted = present;
         for (FeatureUpdateKey update : request.featureUpdates()) {
             int level = FeatureLevels.levelFor(update.feature(), update.maxVersionLevel(), present);
-            // is refused, and the others with it
+            // // A downgrade: the upgrade refuses it, and with it the whole request.
             if (level < present) return level;
             if (level > present && update.upgradeType() != UPGRADE)
                 throw new RefusedException(

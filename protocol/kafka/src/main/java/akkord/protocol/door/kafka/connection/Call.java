@@ -153,7 +153,7 @@ public final class Call {
         return frame::release;
     }
 
-    /** What the caller may do; everything, on a node without an authorizer. */
+    /** The caller's rights; unrestricted on a node without an authorizer. */
     public Rights rights() {
         return rights;
     }

@@ -336,7 +336,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     /** Closes the connection to free its incomplete request's memory for others. Any thread. */
     void dropPartialRequest() {
         channel.eventLoop().execute(() -> {
-            hangUp("half a request of it had stopped coming in, and others waited for that memory");
+            hangUp("its incomplete request had stalled while other clients waited for that memory");
             frames.close();
         });
     }

@@ -205,7 +205,10 @@ public final class Listener {
 
     private record PartialRequest(Connection connection, long bytes, long idleNanos) {}
 
-    /** Those that nothing has come of for longest, until half of the memory is free; those that wait for it among them. */
+    /**
+     * Drops the longest-idle incomplete requests, including those that wait for memory, until half of that memory is
+     * free.
+     */
     private void dropStalledRequests(long now, long stalledNanos) {
         List<PartialRequest> longestIdleFirst = connections.stream()
                 .map(connection -> new PartialRequest(
@@ -226,7 +229,7 @@ public final class Listener {
         connections.forEach(connection -> connection.abortIfFrom(abandoned));
     }
 
-    /** The first port, also when any was asked for. */
+    /** The first port as bound, which resolves a requested port of 0. */
     public int port() {
         return ((InetSocketAddress) servers.get(0).localAddress()).getPort();
     }
@@ -239,7 +242,10 @@ public final class Listener {
         return Map.copyOf(connectionsByListener);
     }
 
-    /** Accepts and reads nothing more, answers what is under way, then ends; completes when all is closed. */
+    /**
+     * Stops accepting and reading, answers the requests in flight, then closes. Completes when all connections are
+     * closed.
+     */
     public CompletionStage<Void> close() {
         closing = true;
         servers.forEach(Channel::close);

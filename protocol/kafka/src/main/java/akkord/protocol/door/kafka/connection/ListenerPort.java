@@ -3,5 +3,5 @@ package akkord.protocol.door.kafka.connection;
 import akkord.protocol.security.listener.ListenerSecurity;
 import java.net.InetSocketAddress;
 
-/** One port of a door, and what it asks of connections. */
+/** One port of a door, with its security requirements. */
 public record ListenerPort(InetSocketAddress address, ListenerSecurity security) {}

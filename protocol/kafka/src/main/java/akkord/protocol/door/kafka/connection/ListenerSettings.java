@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * The bounds of a listener.
+ * The limits of a listener.
  *
  * @param eventLoops threads that serve all connections
- * @param backlog connections the system queues before they are accepted
- * @param sendBufferBytes of a socket, -1: the system's default
- * @param receiveBufferBytes likewise
- * @param connectionCounts asked for each new connection: it may change while the listener is open
- * @param partialRequestBytesMax memory of requests that have not come whole, of all connections together
- * @param partialRequestStalledAfter when nothing has come of one for so long, and another waits for memory for as long,
- *     its connection may be closed
- * @param unsentAnswerBytesMax memory of answers that clients have not taken, of all connections together
+ * @param backlog connections that the system queues before they are accepted
+ * @param sendBufferBytes a socket's send buffer; -1 for the system's default
+ * @param receiveBufferBytes a socket's receive buffer; -1 for the system's default
+ * @param connectionCounts read for each new connection, because the limits are dynamic
+ * @param partialRequestBytesMax memory for incomplete requests, over all connections
+ * @param partialRequestStalledAfter a connection may be closed when its incomplete request has been idle this long and
+ *     another has waited as long for memory
+ * @param unsentAnswerBytesMax memory for responses that clients have not read, over all connections
  * @param drainTimeout how long connections may take to end when the listener closes
  */
 public record ListenerSettings(

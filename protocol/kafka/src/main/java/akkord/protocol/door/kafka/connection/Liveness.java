@@ -2,13 +2,10 @@ package akkord.protocol.door.kafka.connection;
 
 import java.util.concurrent.TimeUnit;
 
-/**
- * When something last happened on one connection, and what takes too long there. Written by the connection's event loop,
- * read by any thread.
- */
+/** Tracks a connection's activity and timeouts. Written by its event loop, read by any thread. */
 final class Liveness {
 
-    /** A client slower than this with one request, after {@code receiveTimeout}, is let go. */
+    /** After {@code receiveTimeout}, a client that sends a request more slowly than this is disconnected. */
     private static final long SLOWEST_BYTES_PER_SECOND = 16 * 1024;
 
     private final ConnectionSettings settings;
@@ -30,7 +27,7 @@ final class Liveness {
         return lastActivityNanos;
     }
 
-    /** A request has come whole; what came last with it belongs to the next one. */
+    /** A request is complete; the next one's timeout starts at the last read. */
     void frameEnded() {
         frameBeganNanos = lastActivityNanos;
     }
@@ -50,7 +47,7 @@ final class Liveness {
         return ending;
     }
 
-    /** Nothing happens any more, or it does not take its last answers. */
+    /** Whether the connection is idle for too long, or is closing and the client does not read its last responses. */
     boolean isOver(long nowNanos) {
         long idleNanos = settings.idleTimeout().toNanos();
         boolean lingers = ending
@@ -58,7 +55,7 @@ final class Liveness {
         return lingers || (idleNanos > 0 && nowNanos - lastActivityNanos > idleNanos);
     }
 
-    /** Whether one request takes too long to come, of which there are so many bytes. */
+    /** Whether the current request, of which {@code bytesSoFar} have arrived, takes too long. */
     boolean isTooSlow(long nowNanos, long bytesSoFar) {
         long allowed =
                 settings.receiveTimeout().toNanos() + TimeUnit.SECONDS.toNanos(bytesSoFar / SLOWEST_BYTES_PER_SECOND);

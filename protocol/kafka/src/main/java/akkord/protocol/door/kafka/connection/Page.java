@@ -1,9 +1,9 @@
 package akkord.protocol.door.kafka.connection;
 
-/** What this port is, for people and programs that speak another protocol to it. */
+/** Describes this port to people and programs that speak another protocol to it. */
 public interface Page {
 
-    /** Tells strangers nothing of the cluster. */
+    /** Reveals nothing about the cluster to unauthenticated clients. */
     Page BEFORE_LOGIN = new Page() {
         @Override
         public String html() {

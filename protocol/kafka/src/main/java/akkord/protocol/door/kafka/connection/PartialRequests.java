@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory of requests that have not come whole, of all connections of a door together: whoever would take more
- * than there is waits in a line, unread. Any thread.
+ * Limits the memory of incomplete requests over all connections of a door. A connection that needs more than is free
+ * waits in a queue and is not read. Thread-safe.
  */
 final class PartialRequests {
 
@@ -22,12 +22,12 @@ final class PartialRequests {
         return bytesMax;
     }
 
-    /** @param onRoom run by whoever gives memory back, when {@link Share#take} is worth another try */
+    /** @param onRoom run on the thread that releases memory, when {@link Share#take} should be retried */
     Share share(Runnable onRoom) {
         return new Share(onRoom);
     }
 
-    /** Whether the first in the line has waited for longer. */
+    /** Whether the head of the queue has waited longer than {@code longerThanNanos}. */
     boolean isWaitedFor(long nowNanos, long longerThanNanos) {
         Share first = waiting.peek();
         return first != null && nowNanos - first.waitsSinceNanos > longerThanNanos;
@@ -59,18 +59,21 @@ final class PartialRequests {
             return held;
         }
 
-        /** Whether it stands in the line. */
+        /** Whether this connection is queued for memory. */
         boolean isWaiting() {
             return waiting.contains(this);
         }
 
-        /** Takes so many bytes more, or stands in the line. Who is alone may have any amount: a request may be larger than all. */
+        /**
+         * Reserves more bytes, or joins the queue and returns false. The only holder may exceed the limit, since one
+         * request can be larger than it.
+         */
         boolean take(int bytes) {
             while (!reserve(bytes)) {
                 wanted = bytes;
                 waitsSinceNanos = System.nanoTime();
                 waiting.add(this);
-                // What was given back before it stood there has woken nobody.
+                // // Check again: memory released just before this share was queued did not wake it.
                 if (!fits(PartialRequests.this.held.get(), bytes) || !waiting.remove(this)) return false;
             }
             held += bytes;
@@ -91,7 +94,7 @@ final class PartialRequests {
             return before + bytes <= bytesMax || before == held;
         }
 
-        /** Gives everything back, and leaves the line. */
+        /** Releases all of this connection's memory and leaves the queue. */
         void giveBack() {
             long mine = held;
             boolean waited = waiting.remove(this);

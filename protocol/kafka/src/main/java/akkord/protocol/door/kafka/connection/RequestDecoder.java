@@ -40,12 +40,12 @@ final class RequestDecoder {
         return new Decoded(header, body, bodyAt, in.elements());
     }
 
-    /** ApiVersions in a version of the future: only key, version and correlation id can be read, and are enough. */
+    /** For an ApiVersions request of an unknown version, of which key, version and correlation id are enough. */
     private static Decoded undecodable(RequestRow kind) {
         return new Decoded(new RequestHeaderData(), kind.key().messageType.newRequest(), 0, 0);
     }
 
-    /** The request again, as the type that knows how to say no in this version. */
+    /** Parses the request again as Kafka's request class, which can build this version's error response. */
     static AbstractRequest parseAgain(ByteBuf frame, int bodyAt, RequestRow kind) {
         ByteBuffer bytes = frame.nioBuffer();
         bytes.position(bodyAt);

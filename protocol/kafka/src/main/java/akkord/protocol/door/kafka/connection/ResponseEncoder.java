@@ -27,10 +27,10 @@ final class ResponseEncoder {
     }
 
     /**
-     * Writes without flushing; the bytes of regions among it. On an exception nothing was written, and slices
-     * that are still open are the caller's to close.
+     * Writes without flushing, and returns the bytes written as file regions. On an exception nothing was written, and
+     * the caller must close the slices that are still open.
      *
-     * @param mayCopy whether few bytes of records may be copied into the answer
+     * @param mayCopy whether small records may be copied into the response
      */
     long write(Channel channel, Call call, Call.Outcome.Answer answer, boolean mayCopy) throws IOException {
         ObjectSerializationCache cache = new ObjectSerializationCache();
@@ -53,7 +53,10 @@ final class ResponseEncoder {
         }
     }
 
-    /** Of an answer with few records, the whole: a buffer that grows is allocated and filled twice. */
+    /**
+     * The initial buffer size. Includes records that will be copied, because growing a buffer allocates and copies
+     * again.
+     */
     private int bufferBytes(MessageSizeAccumulator size, boolean mayCopy) {
         int recordBytes = size.totalSize() - size.sizeExcludingZeroCopy();
         return mayCopy && recordBytes < regionBytesMin ? size.totalSize() : size.sizeExcludingZeroCopy();
@@ -69,7 +72,7 @@ final class ResponseEncoder {
             counters.regions().increment();
             regionBytes += cut.records().sizeInBytes();
         }
-        // An answer that ends with a region tells its end by that.
+        // // A response that ends with a region signals completion through that region.
         if (bytes.writerIndex() > from)
             channel.write(bytes.retainedSlice(from, bytes.writerIndex() - from)).addListener(onSent);
         counters.regionBytes().add(regionBytes);

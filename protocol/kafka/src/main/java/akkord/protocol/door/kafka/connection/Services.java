@@ -5,9 +5,9 @@ import akkord.protocol.quota.QuotaLedger;
 import java.util.concurrent.Executor;
 
 /**
- * What all connections of a door share.
+ * The services that all connections of a door share.
  *
- * @param workers for requests that may block; rejects when too many wait
+ * @param workers for requests that may block; rejects tasks when its queue is full
  */
 public record Services(
         RequestKinds kinds,

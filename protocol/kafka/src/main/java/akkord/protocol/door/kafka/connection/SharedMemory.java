@@ -3,7 +3,7 @@ package akkord.protocol.door.kafka.connection;
 import akkord.protocol.memory.core.MemoryLimits;
 import akkord.protocol.memory.core.Pool;
 
-/** What all connections of a listener may hold together. */
+/** The memory limits that all connections of a listener share. */
 record SharedMemory(PartialRequests partialRequests, UnsentAnswers unsentAnswers) {
 
     static SharedMemory of(ListenerSettings settings, MemoryLimits budget) {

@@ -4,7 +4,7 @@ import akkord.protocol.partition.LogSlice;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
-/** Records of an answer that stay in their file. Whoever has written or dropped the answer closes them. */
+/** Records of a response that stay in their segment file. The code that writes or drops the response closes them. */
 public final class SliceRecords implements BaseRecords, AutoCloseable {
 
     private final LogSlice slice;

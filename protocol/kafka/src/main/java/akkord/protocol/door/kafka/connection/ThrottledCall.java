@@ -21,8 +21,8 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a client that may have quotas. As in Kafka (KIP-219) it is answered without delay, the answer says how long the
- * client has to pause, and for that time its connection is not read. Nothing waits in a thread or in a shared line.
+ * One request of a client that may have quotas. As in Kafka (KIP-219), the response is sent at once with the throttle
+ * time, and the connection is not read for that time. No thread blocks and there is no shared queue.
  */
 final class ThrottledCall {
     private static final AttributeKey<Boolean> HAS_PRODUCED = AttributeKey.valueOf(ThrottledCall.class, "produced");
@@ -51,7 +51,9 @@ final class ThrottledCall {
         return exempt ? null : new ThrottledCall(quotas, call);
     }
 
-    /** Has {@code dispatch} run now, or after the request's wait if there is memory for that. Event loop only. */
+    /**
+     * Runs {@code dispatch} now, or after the request's delay if there is memory to hold the request. Event loop only.
+     */
     void whenDue(ApiMessage request, Mute mute, Runnable dispatch) {
         long nanos = holdNanos(request);
         if (nanos == 0 || !quotas.waitingRoom().tryAcquire(call.frameBytes())) {
@@ -66,8 +68,8 @@ final class ThrottledCall {
     }
 
     /**
-     * How long the request waits before it is handled. Records cannot be sent back without harm to their order, so those of a new
-     * connection wait out the pause: at most half of the client's time-out, after which it would send them again.
+     * How long to delay the request. Refusing records would endanger their order, so a new connection's first Produce
+     * waits out the throttle instead, for at most half of the client's timeout, after which the client would resend it.
      */
     private long holdNanos(ApiMessage request) {
         if (!(request instanceof ProduceRequestData produce) || !isFirst(HAS_PRODUCED)) return 0;
@@ -76,7 +78,7 @@ final class ThrottledCall {
                 TimeUnit.MILLISECONDS.toNanos(Math.max(0, produce.timeoutMs() / 2)));
     }
 
-    /** Has {@code handler} run, unless a quota forbids the request, and counts the time for which it holds this thread. */
+    /** Runs {@code handler} unless a quota refuses the request, and charges its time on this thread. */
     void handle(ApiMessage request, Runnable handler) {
         long began = System.nanoTime();
         if (admit(request)) handler.run();
@@ -104,21 +106,23 @@ final class ThrottledCall {
         return bytesMax > 0;
     }
 
-    /** None on a new connection during a pause; it is told the pause instead. */
+    /**
+     * 0 for a new connection's first fetch while the client is throttled; the response then has only the throttle time.
+     */
     private int fetchBytesMax() {
         boolean pauses = isFirst(HAS_FETCHED) && use(QuotaKind.CONSUMER_BYTE_RATE, 0) > 0;
         return pauses ? 0 : quotas.fetchBytesMax(caller, clientId);
     }
 
     /**
-     * A new connection must not be a way around the pause. Later requests have sat out their own, and are served however much others
-     * have used since: else those who share a quota could keep each other out for ever.
+     * Whether this is the connection's first such request: reconnecting must not evade the throttle. Later requests
+     * have waited out their own throttle and are always served, or clients that share a quota could starve each other.
      */
     private boolean isFirst(AttributeKey<Boolean> asked) {
         return call.ofConnection().attr(asked).getAndSet(true) == null;
     }
 
-    /** Counts the answer, and returns it with the pause in it. Event loop only. */
+    /** Charges the response to the quotas and returns it with the throttle time set. Event loop only. */
     Call.Outcome.Answer conclude(Call.Outcome.Answer answer) {
         ApiMessage message = answer.message();
         boolean fetched = call.key() == ApiKeys.FETCH || call.key() == ApiKeys.SHARE_FETCH;
@@ -133,7 +137,7 @@ final class ThrottledCall {
         if (millis <= 0
                 || call.key().messageType.responseSchemas()[answer.version()].get("throttle_time_ms") == null)
             return answer;
-        // a handler may give one answer to many; those with records are never shared, and cannot be copied
+        // // Copy, since a handler may reuse a response. Those with records are never shared and cannot be copied.
         ApiMessage own = fetched ? message : (ApiMessage) message.duplicate();
         try {
             // the generated messages have no interface for it
@@ -154,7 +158,7 @@ final class ThrottledCall {
         return pauseNanos;
     }
 
-    /** Rounded up: who has paused for so long owes nothing. */
+    /** Rounds up, so that a client that waits this long is back within its quota. */
     private static int millis(long nanos) {
         return (int) Math.ceil(nanos / 1e6);
     }

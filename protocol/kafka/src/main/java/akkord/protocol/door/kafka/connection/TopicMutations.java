@@ -70,7 +70,7 @@ final class TopicMutations {
         return errorCode == Errors.NONE.code();
     }
 
-    /** Older versions do not know the error: they are served, and pause. */
+    /** Whether the version has THROTTLING_QUOTA_EXCEEDED. Older requests are served and then throttled. */
     static boolean mayBeRefused(Call call) {
         return switch (call.key()) {
             case CREATE_TOPICS -> call.version() >= 6;

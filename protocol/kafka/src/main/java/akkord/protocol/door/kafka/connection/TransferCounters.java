@@ -3,11 +3,11 @@ package akkord.protocol.door.kafka.connection;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What went through a door's connections.
+ * Traffic counters of a door's connections.
  *
- * @param regions pieces of files handed to the kernel (sendfile)
- * @param regionBytes their bytes
- * @param copiedBytes bytes of records that were few enough to be copied into the answer
+ * @param regions file regions handed to the kernel (sendfile)
+ * @param regionBytes the bytes of those regions
+ * @param copiedBytes bytes of records that were small enough to be copied into the response
  */
 public record TransferCounters(
         LongAdder requests, LongAdder regions, LongAdder regionBytes, LongAdder copiedBytes, RequestTimes times) {

@@ -39,7 +39,7 @@ final class UnsentAnswers {
             return bytes == 0 || !isFull();
         }
 
-        /** So many there are now. */
+        /** Sets this connection's unsent bytes. */
         void count(long now) {
             if (now != bytes) all.addAndGet(now - bytes);
             bytes = now;

@@ -66,21 +66,21 @@ final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGrou
     /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(Call call, ConsumerGroupHeartbeatRequestData request) {
         boolean joins = request.memberEpoch() == ConsumerHeartbeat.JOINS;
-        if (request.memberId().isEmpty() && !(joins && call.version() < OWN_ID_FROM)) return "a member must say its id";
+        if (request.memberId().isEmpty() && !(joins && call.version() < OWN_ID_FROM)) return "the member id must not be empty";
         if (isEmpty(request.instanceId())) return "an instance id must not be empty";
         if (isEmpty(request.rackId())) return "a rack must not be empty";
         if (request.memberEpoch() < LEAVES_FOR_NOW) return "there is no member epoch " + request.memberEpoch();
         if (request.memberEpoch() == LEAVES_FOR_NOW && request.instanceId() == null)
-            return "only a member with an instance id can leave for now";
+            return "only a member with an instance id can leave temporarily";
         return joins ? joinProblem(request) : null;
     }
 
     private static @Nullable String joinProblem(ConsumerGroupHeartbeatRequestData request) {
-        if (request.rebalanceTimeoutMs() < 0) return "who joins must say its rebalance timeout";
+        if (request.rebalanceTimeoutMs() < 0) return "a joining member must send its rebalance timeout";
         if (request.topicPartitions() == null || !request.topicPartitions().isEmpty())
-            return "who joins has no partitions, and must say so";
+            return "a joining member must send an empty list of partitions";
         boolean subscribes = request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null;
-        return subscribes ? null : "who joins must say what it subscribes to";
+        return subscribes ? null : "a joining member must send its subscription";
     }
 
     private static boolean isEmpty(@Nullable String text) {

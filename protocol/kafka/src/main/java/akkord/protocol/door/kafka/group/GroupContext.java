@@ -4,7 +4,7 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.door.kafka.handler.NodeState;
 import akkord.protocol.group.GroupAccess;
 
-/** What requests of groups need of their node. */
+/** The node's services for group requests. */
 public interface GroupContext extends NodeState {
 
     /** The coordinators of consumer groups, wherever they run. */

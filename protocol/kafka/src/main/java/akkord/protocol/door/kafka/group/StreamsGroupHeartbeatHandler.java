@@ -64,18 +64,18 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
     /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(StreamsGroupHeartbeatRequestData request) {
         if (!Coordinators.isName(request.groupId(), true)) return "a group's name must not be empty or very long";
-        if (request.memberId().isBlank()) return "a member must say its id";
+        if (request.memberId().isBlank()) return "the member id must not be empty";
         if (isEmpty(request.instanceId())) return "an instance id must not be empty";
         if (isEmpty(request.rackId())) return "a rack must not be empty";
         if (request.memberEpoch() < LEAVES_FOR_NOW) return "there is no member epoch " + request.memberEpoch();
         if (request.memberEpoch() == LEAVES_FOR_NOW && request.instanceId() == null)
-            return "only a member with an instance id can leave for now";
+            return "only a member with an instance id can leave temporarily";
         if (request.memberEpoch() != JOINS)
-            return request.topology() == null ? null : "only who joins says its topology";
-        if (request.rebalanceTimeoutMs() < 0) return "who joins must say its rebalance timeout";
-        if (!runsNothing(request)) return "who joins runs nothing, and must say so";
+            return request.topology() == null ? null : "only a joining member may send a topology";
+        if (request.rebalanceTimeoutMs() < 0) return "a joining member must send its rebalance timeout";
+        if (!runsNothing(request)) return "a joining member must send empty lists of tasks";
         return request.topology() == null || request.topology().subtopologies().isEmpty()
-                ? "who joins must say its topology"
+                ? "a joining member must send its topology"
                 : null;
     }
 

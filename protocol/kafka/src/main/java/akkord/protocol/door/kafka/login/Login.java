@@ -31,7 +31,9 @@ import org.slf4j.LoggerFactory;
  * The authentication state of one connection, and the requests allowed in each state (KIP-43, KIP-152, KIP-368). Event
  * loop only.
  *
- * <p><pre> UNKNOWN --SaslHandshake--> EXCHANGING <--> CHECKING --> KNOWN --SaslHandshake--> EXCHANGING ... </pre>
+ * <pre>
+ * UNKNOWN --SaslHandshake--> EXCHANGING <--> CHECKING --> KNOWN --SaslHandshake--> EXCHANGING ...
+ * </pre>
  *
  * <p>Without SASL the state is KNOWN at once, or after the TLS handshake. After a failure it stays CHECKING until the
  * connection closes.

@@ -96,7 +96,7 @@ final class EarlyBatches {
         try {
             return batch.isEarly().getAsBoolean();
         } catch (RuntimeException fault) {
-            LOG.error("it could not be found out who leads the partition of a waiting batch", fault);
+            LOG.error("the leader lookup for a waiting batch failed", fault);
             return false;
         }
     }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Tells a follower's actor what its leader has answered, and says what that makes of it. */
+/** Passes a leader's fetch response to a follower's actor, and returns the follower's next stage. */
 final class AnswerDelivery {
 
     private static final BatchBytes NOTHING = BatchBytes.of(ByteBuffer.allocate(0));

@@ -19,14 +19,14 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** What all links of a node share: its event loop, its name, its knowledge of the cluster, a way to connect. */
+/** Shared by all leader links of a node: the event loop, the node's id, the metadata and the means to connect. */
 final class FetchEnvironment {
 
     static final short FETCH_VERSION = 18;
 
     /**
-     * The fetch itself says how much is wanted. A single batch that is larger comes nevertheless, as large as its topic
-     * allows: an answer that were refused for its size would be asked for again for ever.
+     * No limit. The fetch sets its own, but a single larger batch is still sent, up to its topic's maximum. A response
+     * refused for its size would be requested again forever.
      */
     private static final int ANSWER_BYTES_MAX = Integer.MAX_VALUE;
 
@@ -75,13 +75,13 @@ final class FetchEnvironment {
         return nodeId;
     }
 
-    /** What the controller calls this process; -1 before it has registered. */
+    /** The epoch that the controller assigned to this process; -1 before it has registered. */
     long nodeEpoch() {
         NodeImage self = node(nodeId);
         return self == null ? -1 : self.epoch();
     }
 
-    /** Whether this node is leaving, and its replica does not count any more: who takes over has enough to do. */
+    /** Whether this node is leaving and its replica is out of sync. It then stops fetching, to spare the new leader. */
     boolean isDoneWith(TopicPartition partition) {
         MetadataImage image = metadata.image();
         NodeImage self = image.nodes().get(nodeId);
@@ -91,7 +91,7 @@ final class FetchEnvironment {
                 .isEmpty();
     }
 
-    /** The others that are in sync and up, unless this node is leaving: one of them leads when the present leader does not. */
+    /** The possible next leaders: the other nodes that are up and in sync. Empty unless this node is up. */
     Set<Integer> mayLead(Collection<TopicPartition> partitions) {
         MetadataImage image = metadata.image();
         if (!isUp(image, nodeId)) return Set.of();
@@ -112,7 +112,7 @@ final class FetchEnvironment {
         return metadata.image().nodes().get(id);
     }
 
-    /** @param done told the open connection, or why there is none; in the event loop */
+    /** @param done receives the open connection or the failure, on the event loop */
     void connect(
             NodeImage node,
             PeerChannel.Listener listener,

@@ -16,8 +16,8 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 
 /**
- * The follower's side of an incremental fetch session (KIP-227): a request names only what has moved and what is not
- * wanted any more. Event loop only.
+ * The follower's side of an incremental fetch session (KIP-227): a request lists only changed and removed partitions.
+ * Event loop only.
  */
 final class FetchSessionState {
 
@@ -37,19 +37,19 @@ final class FetchSessionState {
         this.node = node;
     }
 
-    /** Begins anew with the next request, which also closes what was before. */
+    /** Makes the next request open a new session and close the old one. */
     void restart() {
         nextEpoch = EPOCH_NEW;
         known.clear();
         forgotten.clear();
     }
 
-    /** Whether the leader has given the session its id; before that there is nothing to go on with. */
+    /** Whether the leader has assigned a session id, which incremental requests need. */
     boolean isOpen() {
         return nextEpoch != EPOCH_NEW && id != NONE;
     }
 
-    /** Whether this node has been registered anew since the session began: its leader knows it by the former epoch. */
+    /** Whether this node has registered again since the session began, so that the session has a stale node epoch. */
     boolean isOfAnotherLife(long presentNodeEpoch) {
         return isOpen() && nodeEpoch != presentNodeEpoch;
     }
@@ -62,7 +62,7 @@ final class FetchSessionState {
         if (known.remove(key)) forgotten.add(key);
     }
 
-    /** @param presentNodeEpoch of this node, by which a leader tells it from its former lives */
+    /** @param presentNodeEpoch this node's epoch, by which a leader tells it from its earlier registrations */
     FetchRequestData next(Collection<FollowedPartition> moved, long presentNodeEpoch) {
         nodeEpoch = presentNodeEpoch;
         FetchRequestData request = new FetchRequestData()

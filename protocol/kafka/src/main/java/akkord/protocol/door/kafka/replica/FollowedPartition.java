@@ -6,22 +6,22 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.PartitionCommand;
 
-/** One follower, as far as fetching for it is concerned. Event loop only. */
+/** The fetch state of one follower replica. Event loop only. */
 final class FollowedPartition {
 
-    /** What is to be done for it. */
+    /** The follower's stage in the fetch cycle. */
     enum Stage {
-        /** The next fetch names it. */
+        /** To be listed in the next fetch. */
         TO_ASK,
-        /** Its leader knows the position, and says something when it has something. */
+        /** The leader has the position, and responds when there is new data. */
         ASKED,
-        /** It was given records, or sent to begin anew, and has not said where to go on. */
+        /** The replica was given records or told to truncate, and has not yet reported its next position. */
         GIVEN,
-        /** Its leader refused; it may be asked again after a pause. */
+        /** The leader returned an error; the fetch is retried after a backoff. */
         PAUSED
     }
 
-    /** How the wire names it. */
+    /** The partition's identity in requests. */
     record Key(TopicId topic, int partition) {}
 
     private final TopicPartition partition;
@@ -64,7 +64,7 @@ final class FollowedPartition {
         return stage;
     }
 
-    /** The request of that number has told the leader where the follower is; answers to earlier ones are outdated. */
+    /** Notes the request that carried the position. Responses to earlier requests are stale. */
     void askedIn(long request) {
         stage = Stage.ASKED;
         askedIn = request;
@@ -78,14 +78,14 @@ final class FollowedPartition {
         stage = next;
     }
 
-    /** Goes on from there, of the same leader and epoch or of others. */
+    /** Sets the position, which may have another leader or epoch. */
     void moveTo(FetchPosition next) {
         boolean sameEpoch = next.leader() == position.leader() && next.leaderEpoch() == position.leaderEpoch();
         if (!sameEpoch || next.fetchOffset() != position.fetchOffset()) failures = 0;
         position = next;
     }
 
-    /** How many times in a row it was refused, this one included. */
+    /** Counts a failure and returns the number of consecutive ones. */
     int failed() {
         return ++failures;
     }
@@ -110,7 +110,7 @@ final class FollowedPartition {
         leadersHighWatermark = offset;
     }
 
-    /** Whether it lacks committed records, or has not heard of its leader yet. */
+    /** Whether the follower lacks committed records, or does not know the leader's high watermark yet. */
     boolean isBehind() {
         return position.fetchOffset() < leadersHighWatermark;
     }
@@ -125,7 +125,7 @@ final class FollowedPartition {
         prepaid = bytes;
     }
 
-    /** What the throttle has counted before it came; once. */
+    /** Returns and clears the bytes that the throttle charged in advance. */
     int takePrepaid() {
         int bytes = prepaid;
         prepaid = 0;

@@ -12,8 +12,9 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * {@code follower.replication.throttled.rate}: the throttled followers of a node, of whichever leader, fetch in turn. A portion is paid
- * for when it is asked for, so that many followers do not begin with a burst, and settled when it has come. Event loop only.
+ * Enforces {@code follower.replication.throttled.rate}: a node's throttled followers fetch in turn, across all leaders.
+ * A portion is charged when it is requested, so that many followers do not start with a burst, and corrected when the
+ * response arrives. Event loop only.
  */
 final class FollowerThrottle {
     private final EventLoop loop;
@@ -35,7 +36,7 @@ final class FollowerThrottle {
         this.quota = ReplicationQuota.ofFollower(MetadataImage.EMPTY, nodeId, rateOfFile);
     }
 
-    /** Has {@code link} ask for the follower: now, or when its turn has come. */
+    /** Lets {@code link} fetch for the follower, now or when its turn comes. */
     void admit(FollowedPartition follower, LeaderLink link) {
         if (isThrottled(follower)) {
             waiting.put(follower, link);
@@ -59,14 +60,14 @@ final class FollowerThrottle {
         bucket.grant(follower.takePrepaid(), 0);
     }
 
-    /** Not one that has caught up: its next fetch is what brings it in sync. */
+    /** A follower that has caught up is not throttled, because its next fetch brings it in sync. */
     private boolean isThrottled(FollowedPartition follower) {
         MetadataImage image = metadata.image();
         if (!quota.isOf(image)) quota = ReplicationQuota.ofFollower(image, nodeId, rateOfFile);
         return quota.throttles(follower.partition(), nodeId) && follower.isBehind();
     }
 
-    /** Those that are throttled no more pass the others. */
+    /** Admits waiting followers in order. Those that are no longer throttled skip the queue. */
     private void admitInTurn() {
         long waitNanos = 0;
         for (var all = waiting.entrySet().iterator(); all.hasNext(); ) {

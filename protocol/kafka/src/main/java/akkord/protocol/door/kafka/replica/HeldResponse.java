@@ -27,8 +27,8 @@ final class HeldResponse extends AbstractReferenceCounted {
     }
 
     /**
-     * What the next fetch may ask for: half of what slow followers leave of the pool. Clients do not reduce it, and a leader always
-     * sends one batch.
+     * The next fetch's byte limit: half of the pool that slow followers do not hold. Clients do not reduce it, and a
+     * leader always sends one batch.
      */
     static int bytesToAsk(MemoryBudget memory, int bytesMax) {
         long left = memory.limits().max(Pool.REPLICATION) - memory.held(Pool.REPLICATION);

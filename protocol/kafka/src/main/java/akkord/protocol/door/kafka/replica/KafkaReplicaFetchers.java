@@ -27,14 +27,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The fetchers of a node, all in one event loop; its thread begins with the first follower. They keep a connection to whoever
- * may lead next, too: so a new leader's first followers need not find it while producers wait for them.
+ * A node's replica fetchers, all on one event loop, whose thread starts with the first follower. They also keep
+ * connections to the possible next leaders, so that producers do not wait for followers to connect after an election.
  */
 public final class KafkaReplicaFetchers implements ReplicaFetchers {
 
     private static final long CLOSE_SECONDS_MAX = 2;
 
-    /** Changes come in crowds, and who may lead next is asked for when a leader goes, not before. */
+    /** Debounces metadata changes, which come in bursts. The standby connections are needed only when a leader goes. */
     private static final long LOOK_AROUND_MILLIS = 1000;
 
     private final EventLoopGroup group;
@@ -50,7 +50,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         this(settings, nodeId, metadata, ListenerSecurity.OPEN, MemoryBudget.unlimited());
     }
 
-    /** @param interBroker this node's listener for followers; those of the others are taken to be like it */
+    /** @param interBroker this node's inter-broker listener; the other nodes' are assumed to have the same security */
     public KafkaReplicaFetchers(
             ReplicaFetchSettings settings,
             int nodeId,
@@ -77,7 +77,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         inLoop(() -> unfollowInLoop(partition));
     }
 
-    /** Others may lead next now. Any thread. */
+    /** Schedules a refresh of the standby connections. Any thread. */
     public void imageChanged() {
         if (follows) inLoop(this::lookAroundSoon);
     }
@@ -108,7 +108,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         return links.computeIfAbsent(node, id -> new LeaderLink(environment, id, this::lostUnused));
     }
 
-    /** Whether there is anybody still to connect to, is seen when there is time. */
+    /** Removes a standby link that lost its connection. The next refresh reconnects if it is still needed. */
     private void lostUnused(int node) {
         links.remove(node);
         lookAroundSoon();
@@ -155,7 +155,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
                 && known.replica().equals(replica);
     }
 
-    /** What is asked already need not be asked again: its leader still knows. */
+    /** Moves the follower to {@code from}, unless the leader already has that position. */
     private void goOn(FollowedPartition follower, FetchPosition from) {
         boolean asked = follower.stage() == FollowedPartition.Stage.ASKED
                 && follower.position().equals(from);
@@ -178,7 +178,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         lookAroundSoon();
     }
 
-    /** Closes all connections; what is followed later is not fetched. */
+    /** Closes all connections. Later calls of {@link #follow} have no effect. */
     public CompletionStage<Void> close() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         inLoop(() -> {

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that a node follows of one leader's node: asks for it, hands out what comes, keeps the connection.
+ * Fetches all partitions that this node follows on one leader node, over one connection, and delivers the responses.
  *
  * <pre>
  *   IDLE --connect--> CONNECTING --> CONNECTED
@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  *     '------- pause ------'-------------'
  * </pre>
  *
- * One fetch at a time, which the leader keeps until something has grown. A fetch waits, but not for long, until all
- * that was given last is written, so that one request tells of all of it; what comes later goes out at once, as a
- * second request that makes the leader answer the first. Event loop only.
+ * Normally one fetch is in flight, which the leader holds until a log grows. The next fetch waits briefly until the
+ * followers have appended the last response, so that one request reports all their positions. A position that changes
+ * later is sent at once in a second request, which makes the leader answer the first. Event loop only.
  */
 final class LeaderLink implements PeerChannel.Listener {
 
@@ -47,7 +47,7 @@ final class LeaderLink implements PeerChannel.Listener {
 
     private static final int UNDER_WAY_MAX = 2;
 
-    /** With the pauses between them these take some 150 ms: news of an election reach all nodes sooner. */
+    /** With backoff these retries take about 150 ms, by when all nodes have learned of an election. */
     private static final int EARLY_TRIES = 5;
 
     private final FetchEnvironment environment;
@@ -71,7 +71,10 @@ final class LeaderLink implements PeerChannel.Listener {
     private boolean ended;
     private int failures;
 
-    /** @param lostUnused told the leader when the connection was lost while nothing was followed there: the link has ended */
+    /**
+     * @param lostUnused called with the leader's id when the link ends because it lost its connection while it had no
+     *     followers
+     */
     LeaderLink(FetchEnvironment environment, int leader, IntConsumer lostUnused) {
         this.environment = environment;
         this.settings = environment.settings();
@@ -84,19 +87,19 @@ final class LeaderLink implements PeerChannel.Listener {
         return followed.isEmpty();
     }
 
-    /** Connects although nothing is followed there yet, and asks for nothing once: so the leader has done all it does for a follower. */
+    /** Connects without followers and sends one empty fetch, which warms up the leader's side. */
     void standBy() {
         if (channel == null) sendSoon();
     }
 
     void follow(FollowedPartition follower) {
-        // the leader gives up sessions that nobody has used for long
+        // // The leader evicts sessions that have been idle for long.
         if (followed.isEmpty()) session.restart();
         followed.put(follower.key(), follower);
         ask(follower);
     }
 
-    /** It goes on from another position, or from the same once more; one that was refused just now has its pause to wait. */
+    /** Fetches from the follower's new or unchanged position. After an error it first waits out the backoff. */
     void moved(FollowedPartition follower) {
         busy.remove(follower);
         long leftNanos = follower.notBeforeNanos() - System.nanoTime();
@@ -119,7 +122,7 @@ final class LeaderLink implements PeerChannel.Listener {
         else sendSoon();
     }
 
-    /** The throttle has let it pass. */
+    /** Called by the throttle when it admits the follower. */
     void askNow(FollowedPartition follower) {
         toAsk.add(follower);
         sendSoon();
@@ -139,13 +142,13 @@ final class LeaderLink implements PeerChannel.Listener {
         if (channel != null) channel.abortIfTo(abandoned);
     }
 
-    /** Nothing is followed here any more. */
+    /** Ends the link and closes its connection. */
     void end() {
         ended = true;
         if (channel != null) channel.close("nothing is followed there any more");
     }
 
-    /** Behind whatever else the event loop has to do now: so that what comes together is asked together. */
+    /** Sends after the event loop's pending tasks, so that their changes share one request. */
     private void sendSoon() {
         if (sendScheduled || ended) return;
         sendScheduled = true;
@@ -189,7 +192,7 @@ final class LeaderLink implements PeerChannel.Listener {
         return taken;
     }
 
-    /** False when it has been waited long enough for those that are busy. */
+    /** Waits for the followers that are still appending. Returns false once that has taken too long. */
     private boolean gather() {
         if (gathering == null)
             gathering =
@@ -235,7 +238,7 @@ final class LeaderLink implements PeerChannel.Listener {
                     + Errors.forCode(answer.errorCode()).message());
     }
 
-    /** What goes on from elsewhere by now, which this answer's request has not told yet, has not asked for this. */
+    /** Drops the data if the follower's position has changed since the request that this response belongs to. */
     private void deliver(Uuid topic, PartitionData data, ReferenceCounted frame) {
         FollowedPartition.Key key = new FollowedPartition.Key(
                 new TopicId(topic.getMostSignificantBits(), topic.getLeastSignificantBits()), data.partitionIndex());
@@ -254,8 +257,8 @@ final class LeaderLink implements PeerChannel.Listener {
     }
 
     /**
-     * Whether the leader has just not heard yet that it leads: followers that hear sooner ask again by themselves, because
-     * what clients write waits for them.
+     * Whether the new leader has not yet learned of its election. The fetch is then retried here, without involving the
+     * replica, because producers wait for it.
      */
     private static boolean isEarly(FollowedPartition follower, PartitionData data) {
         return data.errorCode() == Errors.UNKNOWN_LEADER_EPOCH.code() && follower.failures() < EARLY_TRIES;
@@ -308,7 +311,7 @@ final class LeaderLink implements PeerChannel.Listener {
         lost(why);
     }
 
-    /** Everything that was asked is asked again, on another connection. The first attempt follows at once. */
+    /** Reconnects and resends all positions. The first attempt is immediate. */
     private void lost(String why) {
         if (ended) return;
         if (followed.isEmpty()) {
@@ -343,7 +346,7 @@ final class LeaderLink implements PeerChannel.Listener {
             }
     }
 
-    /** Looks now and then whether the oldest fetch is answered; ends with the connection. */
+    /** Periodically checks the oldest fetch for a timeout, until the connection closes. */
     private void awaitAnswers(PeerChannel watched) {
         long timeoutNanos = settings.answerTimeout().toNanos();
         environment

@@ -6,19 +6,19 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * The bounds of a node's fetches from its leaders: those that Kafka has too from the block {@code broker}, the others
- * from {@code akkord.replica}.
+ * The limits of a node's replica fetches. Those that Kafka also has come from the block {@code broker}, the rest from
+ * {@code akkord.replica}.
  *
- * @param partitionBytesMax of one partition in one answer; a larger first batch still comes
- * @param answerBytesMax asked for in one fetch, all told
- * @param partitionsMax named in one request; the others follow in the next one
- * @param bytesMin the leader waits for so much ...
- * @param waitMax ... at most so long
- * @param pauseMin after the first failure
- * @param pauseMax after many
- * @param answerTimeout without an answer for so long, the connection is given up
- * @param gatherMax how long a fetch waits for partitions that are still busy with what they were given last
- * @param throttledBytesPerSecond {@code follower.replication.throttled.rate} of the node's file
+ * @param partitionBytesMax for one partition in one response; a larger first batch is still sent
+ * @param answerBytesMax for a whole response
+ * @param partitionsMax partitions in one request; the others follow in the next
+ * @param bytesMin the bytes that the leader waits for
+ * @param waitMax how long the leader waits for {@code bytesMin}
+ * @param pauseMin the backoff after the first failure
+ * @param pauseMax the longest backoff
+ * @param answerTimeout the connection is closed if a response takes longer
+ * @param gatherMax how long a fetch waits for partitions that are still appending the previous response
+ * @param throttledBytesPerSecond {@code follower.replication.throttled.rate} from the node's file
  */
 public record ReplicaFetchSettings(
         Transport transport,
@@ -35,7 +35,7 @@ public record ReplicaFetchSettings(
         int receiveBufferBytes,
         long throttledBytesPerSecond) {
 
-    /** Twice what one partition takes of a request, its topic's id included: room for all that is said once. */
+    /** Twice a partition's size in a request, with its topic id, which leaves room for the request's fixed fields. */
     private static final int REQUEST_BYTES_PER_PARTITION = 128;
 
     /** Without a throttle. */
@@ -77,7 +77,7 @@ public record ReplicaFetchSettings(
                 Transport.of(config.getString("akkord.kafka.transport")),
                 broker.integer("replica.fetch.max.bytes"),
                 broker.integer("replica.fetch.response.max.bytes"),
-                // the leader holds a request against its own limit, which is mostly the same
+                // // The leader checks a request against its own limit, which is usually the same.
                 Math.max(1, broker.requestBytesMax() / REQUEST_BYTES_PER_PARTITION),
                 broker.integer("replica.fetch.min.bytes"),
                 Duration.ofMillis(broker.integer("replica.fetch.wait.max.ms")),

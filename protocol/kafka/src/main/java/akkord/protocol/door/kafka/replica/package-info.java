@@ -1,8 +1,8 @@
 /**
- * The other end of the Kafka door: fetches, as a follower, from the Kafka ports of the nodes that lead. One event
- * loop a node, one connection a leader's node, one incremental fetch session a connection. What comes in lies in
- * pooled direct memory and goes from there into the followers' logs. Knows Netty and the generated messages; of the
- * followers it knows their actors, of the cluster its image.
+ * The client side of the Kafka door: followers fetch from their leaders' Kafka ports. A node has one event loop, one
+ * connection for each leader node, and one incremental fetch session for each connection. Responses are read into
+ * pooled direct memory and appended to the logs from there. Depends on Netty, the generated messages, the followers'
+ * actors and the metadata image.
  */
 @NullMarked
 package akkord.protocol.door.kafka.replica;

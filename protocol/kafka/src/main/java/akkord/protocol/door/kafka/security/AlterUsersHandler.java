@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.Scra
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
 
-/** AlterUserScramCredentials. The salted password, with which one could log in, goes no further than this. */
+/** AlterUserScramCredentials. The salted password, which would allow a login, is not passed on or stored. */
 final class AlterUsersHandler implements RequestHandler<AlterUserScramCredentialsRequestData> {
     private final SecurityAdmin admin;
 

@@ -7,7 +7,7 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
 
-/** CreateAcls. One that is there already counts as made. */
+/** CreateAcls. Creating an existing ACL succeeds. */
 final class CreateAclsHandler implements RequestHandler<CreateAclsRequestData> {
     private final SecurityAdmin admin;
 

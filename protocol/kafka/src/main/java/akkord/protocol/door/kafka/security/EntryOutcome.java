@@ -16,13 +16,13 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What has become of one entry of a request, in the wire's words. */
+/** The outcome of one entry of a request, with Kafka's error code. */
 record EntryOutcome<E>(E entry, short code, @Nullable String message, List<Acl> deleted) {
     /**
-     * Asks for the changes of all entries that can be read. Never fails.
+     * Submits the changes of all valid entries. Never fails.
      *
-     * @param read throws {@link RefusedException} for an entry that makes no sense
-     * @return in the order of {@code entries}
+     * @param read throws {@link RefusedException} for an invalid entry
+     * @return the outcomes in the order of {@code entries}
      */
     static <E, C> CompletionStage<List<EntryOutcome<E>>> ofEach(
             List<E> entries, Function<E, C> read, Function<List<C>, CompletionStage<List<SecurityResult>>> ask) {

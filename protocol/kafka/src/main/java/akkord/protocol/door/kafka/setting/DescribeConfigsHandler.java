@@ -106,7 +106,7 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
         return context.loggers().levels().entrySet().stream()
                 .map(logger -> new Given(logger.getKey(), logger.getValue(), ConfigSource.LOGGER))
                 .map(level ->
-                        ConfigValues.plain(level.name(), ConfigType.STRING, level, false, "What it says at least."))
+                        ConfigValues.plain(level.name(), ConfigType.STRING, level, false, "The logger's level."))
                 .toList();
     }
 

@@ -8,7 +8,7 @@ import akkord.protocol.door.kafka.handler.NodeState;
 import akkord.protocol.partition.LogFolders;
 import java.util.List;
 
-/** What requests about settings need of their node. */
+/** The node's services for configuration requests. */
 public interface SettingContext extends NodeState {
 
     ControllerAccess controller();

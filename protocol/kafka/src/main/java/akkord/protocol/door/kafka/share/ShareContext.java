@@ -5,7 +5,7 @@ import akkord.protocol.door.kafka.handler.NodeState;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.share.ShareAccess;
 
-/** What requests of share groups need of their node. */
+/** The node's services for share group requests. */
 public interface ShareContext extends NodeState {
 
     /** The coordinators of consumer groups, wherever they run. */

@@ -39,13 +39,13 @@ final class ShareGroupHeartbeatHandler implements RequestHandler<ShareGroupHeart
     /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(ShareGroupHeartbeatRequestData request) {
         if (!Coordinators.isName(request.groupId(), true)) return "a group's name must not be empty or very long";
-        if (request.memberId().isBlank()) return "a member must say its id";
+        if (request.memberId().isBlank()) return "the member id must not be empty";
         if (request.rackId() != null && request.rackId().isBlank()) return "a rack must not be empty";
         if (request.memberEpoch() < ShareHeartbeat.LEAVES) return "there is no member epoch " + request.memberEpoch();
         boolean subscribes = request.subscribedTopicNames() != null
                 && !request.subscribedTopicNames().isEmpty();
         return request.memberEpoch() == ShareHeartbeat.JOINS && !subscribes
-                ? "who joins must say what it subscribes to"
+                ? "a joining member must send its subscription"
                 : null;
     }
 

@@ -4,7 +4,7 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.door.kafka.handler.NodeState;
 
-/** What requests about topics need of their node. */
+/** The node's services for topic requests. */
 public interface TopicContext extends NodeState {
 
     ControllerAccess controller();

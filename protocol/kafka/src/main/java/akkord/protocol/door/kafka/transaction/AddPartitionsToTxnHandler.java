@@ -30,8 +30,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes partitions part of a transaction before they are written to, all that are named or none. The newer versions carry several
- * transactions, and may only ask whether partitions are part of them.
+ * Adds partitions to a transaction before they are written to, all or none. Newer versions carry several transactions
+ * and can merely verify that partitions were added.
  */
 final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToTxnRequestData> {
 
@@ -44,7 +44,7 @@ final class AddPartitionsToTxnHandler implements RequestHandler<AddPartitionsToT
         this.context = context;
     }
 
-    /** A partition that is named, and the place of what becomes of it. */
+    /** A requested partition, null if unknown, and its entry in the response. */
     private record RequestedPartition(@Nullable TopicIdPartition partition, AddPartitionsToTxnPartitionResult slot) {}
 
     @Override

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicDat
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Says where transactional ids stand, and which partitions their transactions have. Groups have no place in the answer. */
+/** Describes the state and partitions of transactions. The response has no field for groups. */
 final class DescribeTransactionsHandler implements RequestHandler<DescribeTransactionsRequestData> {
 
     private static final TransactionErrors ERRORS = new TransactionErrors(0, 0);
@@ -70,7 +70,7 @@ final class DescribeTransactionsHandler implements RequestHandler<DescribeTransa
         TopicDataCollection topics = new TopicDataCollection();
         for (TopicIdPartition partition : partitions) {
             String name = image.topicNames().get(partition.topic());
-            // deleted since
+            // // The topic has been deleted.
             if (name == null) continue;
             TopicData topic = topics.find(name);
             if (topic == null) {

@@ -10,12 +10,12 @@ import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Commits or aborts a transaction: answered when that is on record, and will reach whoever is part of it. */
+/** Commits or aborts a transaction. Responds once the decision is persisted and so will reach all participants. */
 final class EndTxnHandler implements RequestHandler<EndTxnRequestData> {
 
     private static final TransactionErrors ERRORS = new TransactionErrors(2, 4);
 
-    /** The first version whose clients go on in the epoch that they are answered (KIP-890). */
+    /** The first version whose clients continue with the producer id and epoch in the response (KIP-890). */
     private static final int BUMPS_FROM = 5;
 
     private final TransactionContext context;

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Gives a producer its id and epoch: one with a transactional id those that its coordinator says, any other a new id. */
+/** Assigns a producer id and epoch: from the coordinator for a transactional id, otherwise a new id. */
 final class InitProducerIdHandler implements RequestHandler<InitProducerIdRequestData> {
 
     private static final TransactionErrors ERRORS = new TransactionErrors(4, 5);
@@ -29,14 +29,14 @@ final class InitProducerIdHandler implements RequestHandler<InitProducerIdReques
     @Override
     public void handle(Call call, InitProducerIdRequestData request) {
         String transactionalId = request.transactionalId();
-        // Without a transactional id both are only looked at for whether they make sense together.
+        // // Without a transactional id, this is the only check of the producer id and epoch.
         boolean half = (request.producerId() == NONE) != (request.producerEpoch() == NONE);
         if (half || "".equals(transactionalId)) refuse(call, Errors.INVALID_REQUEST);
         else if (transactionalId == null) giveId(call);
         else ask(call, request);
     }
 
-    /** Whatever keeps the controller from giving one: this is the error after which clients of every version ask again. */
+    /** Reports any controller failure as COORDINATOR_LOAD_IN_PROGRESS, on which clients of all versions retry. */
     private void giveId(Call call) {
         ids.next().whenComplete((id, fault) -> {
             if (fault != null) refuse(call, Errors.COORDINATOR_LOAD_IN_PROGRESS);

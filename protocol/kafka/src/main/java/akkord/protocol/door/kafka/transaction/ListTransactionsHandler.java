@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Lists the transactional ids that this node coordinates: clients ask all nodes. */
 final class ListTransactionsHandler implements RequestHandler<ListTransactionsRequestData> {
 
-    /** Also the one through which Kafka's own coordinator passes when it fences a producer; nothing is ever in it here. */
+    /** The valid state filters. Includes Kafka's PrepareEpochFence, which no transaction has here. */
     private static final Set<String> STATES = Stream.concat(
                     Arrays.stream(TransactionPhase.values()).map(TransactionPhase::text),
                     Stream.of("PrepareEpochFence"))
@@ -45,7 +45,7 @@ final class ListTransactionsHandler implements RequestHandler<ListTransactionsRe
         Set<String> unknown = new LinkedHashSet<>(request.stateFilters());
         unknown.removeAll(STATES);
         context.transactions().listHere().whenComplete((listed, failure) -> {
-            // the one error after which clients ask again
+            // // the only error on which clients retry
             if (failure != null) refuse(call, Errors.COORDINATOR_LOAD_IN_PROGRESS);
             else
                 call.answer(new ListTransactionsResponseData()

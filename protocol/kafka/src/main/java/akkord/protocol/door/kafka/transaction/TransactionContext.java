@@ -5,7 +5,7 @@ import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.door.kafka.handler.NodeState;
 import java.util.function.Predicate;
 
-/** What requests of transactions need of their node. */
+/** The node's services for transaction requests. */
 public interface TransactionContext extends NodeState {
 
     ControllerAccess controller();

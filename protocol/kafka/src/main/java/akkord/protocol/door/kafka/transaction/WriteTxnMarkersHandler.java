@@ -22,8 +22,8 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Ends by force what a producer has left open in partitions that this node leads, for whoever looks after hanging transactions.
- * Coordinators tell partitions in another way. The coordinator's epoch in the request is Kafka's own, and counts for nothing here.
+ * Forces hanging transactions to end in partitions that this node leads, for operators' tools. Coordinators do not use
+ * this request. Its coordinator epoch is specific to Kafka and ignored.
  */
 final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMarkersRequestData> {
 
