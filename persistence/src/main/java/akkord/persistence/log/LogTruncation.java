@@ -35,7 +35,7 @@ final class LogTruncation {
             log.lowerRecoveryPoint(cut);
             log.publish(cut);
             Truncation.run(now, cut);
-            // // Not needed if every partition is read from its start anyway.
+            // Deleted segments must not reappear after a power failure, behind newer records.
             if (now.segments().length > cut.segments().length) log.flushed.forceNames();
             truncated();
             log.producers.truncated(cut, log.reader);

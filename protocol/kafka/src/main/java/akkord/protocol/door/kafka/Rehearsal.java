@@ -89,7 +89,7 @@ public final class Rehearsal {
                 "rehearsal-" + protocol,
                 ConsumerConfig.GROUP_PROTOCOL_CONFIG,
                 protocol));
-        // // in the consumer protocol the node sets the heartbeat interval
+        // in the consumer protocol the node sets the heartbeat interval
         if (protocol.equals(CLASSIC)) settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 100);
         KafkaConsumer<byte[], byte[]> member =
                 new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());

@@ -156,7 +156,7 @@ public final class GrpcStatuses {
         if (cause instanceof GrpcServiceException known) return known.status();
         if (cause instanceof StatusRuntimeException known) return known.getStatus();
         if (cause instanceof StatusException known) return known.getStatus();
-        // // The client has closed the stream, which is not an error.
+        // The client has closed the stream, which is not an error.
         if (cause instanceof PeerClosedStreamException) return Status.CANCELLED;
         if (cause instanceof MissingParameterException)
             return Status.INVALID_ARGUMENT.withDescription("the call has ended without its message");

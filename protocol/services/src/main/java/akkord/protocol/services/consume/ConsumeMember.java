@@ -279,7 +279,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     }
 
     private void onRead(GroupReading.TakenRecords answer) {
-        // // Until the retry, keep reading the other partitions: their leaders may respond later than a dead node
+        // Until the retry, keep reading the other partitions: their leaders may respond later than a dead node
         // fails.
         if (!answer.isWhole()) readAnewLater();
         if (answer.records().getPartitionsCount() == 0) return;
@@ -310,7 +310,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
             committed(wrong);
             return;
         }
-        // // Commit in any phase: the coordinator checks the generation.
+        // Commit in any phase: the coordinator checks the generation.
         getContext()
                 .pipeToSelf(
                         mine().commit(commit.getGeneration(), GroupReading.offsets(commit), GroupReading.notes(commit)),
@@ -376,7 +376,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         if (open != null) open.stop();
         Membership left = membership;
         var gone = left == null ? null : left.leave();
-        // // A member that fetches for itself takes the end of the stream to mean that it has left the group.
+        // A member that fetches for itself takes the end of the stream to mean that it has left the group.
         if (gone == null || withRecords || why != null) answers.end(why);
         else rounds.whenAnswered(gone, (answer, failed) -> answers.end(null));
     }

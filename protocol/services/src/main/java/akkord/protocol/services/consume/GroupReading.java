@@ -106,7 +106,7 @@ final class GroupReading {
     CompletionStage<FetchResponse> bounds() {
         FetchRequest.Builder request =
                 FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true).setUncommitted(uncommitted);
-        // // Fetching at the end also returns the log start offset, and no records.
+        // Fetching at the end also returns the log start offset, and no records.
         positions.forEach((partition, from) -> {
             if (!from.hasOffset()) request.addPartitions(of(partition, from.hasEarliest() ? LATEST : from));
         });
@@ -207,7 +207,7 @@ final class GroupReading {
         if (positions.isEmpty()) return;
         FetchRequest.Builder request =
                 FetchRequest.newBuilder().setMaxBytes(maxBytes).setUncommitted(uncommitted);
-        // // An unresolved "latest" is sent as an invalid offset and retried, so nothing is read before its start is
+        // An unresolved "latest" is sent as an invalid offset and retried, so nothing is read before its start is
         // committed.
         positions.forEach(
                 (partition, from) -> request.addPartitions(of(partition, from.hasLatest() ? at(NOT_KNOWN) : from)));
@@ -249,7 +249,7 @@ final class GroupReading {
                     good.addPartitions(records.toBuilder().setNextOffset(position(partition)));
             } else {
                 unreadable.isReadable(partition);
-                // // Report skipped offsets too, so that the client commits them and the group shows no false lag.
+                // Report skipped offsets too, so that the client commits them and the group shows no false lag.
                 boolean hasMoved = position(partition) != records.getNextOffset();
                 positions.replace(partition, at(records.getNextOffset()));
                 if (records.getRecordsCount() > 0 || hasMoved) good.addPartitions(records);

@@ -179,7 +179,7 @@ final class Membership {
      * offsets.
      */
     CompletionStage<KnownPartitions> known(MetadataImage image) {
-        // whoever begins at the start begins there anyway
+        // Not needed if every partition is read from its start anyway.
         if (beginsAtStart) return CompletableFuture.completedFuture(KnownPartitions.NONE);
         CompletionStage<KnownPartitions> known = CompletableFuture.completedFuture(KnownPartitions.NONE);
         for (String topic : topics) {

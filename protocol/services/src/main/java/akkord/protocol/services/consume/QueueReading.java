@@ -92,7 +92,7 @@ final class QueueReading {
         Map<TopicIdPartition, QueuePartition> now = new LinkedHashMap<>();
         for (TopicIdPartition each : TopicIdPartitions.each(told)) {
             QueuePartition known = assigned.get(each);
-            // // Skip a topic that is deleted or not yet known here; the next heartbeat checks again.
+            // Skip a topic that is deleted or not yet known here; the next heartbeat checks again.
             String topic = image.topicNames().get(each.topic());
             if (topic == null) continue;
             now.put(each, known != null ? known : added(each, new TopicPartition(topic, each.partition())));
@@ -208,7 +208,7 @@ final class QueueReading {
         if (read == null || read.hasError()) {
             if (read != null) tell(partition, read);
             keepers.giveBackAll(partition.key, acquired.ranges());
-            // // The log start or the leader may have changed.
+            // The log start or the leader may have changed.
             partition.readable = null;
             waits.rest(partition);
             return;

@@ -60,7 +60,7 @@ final class QueueWaits {
     /** Marks a partition that had no records as idle. */
     void idle(QueuePartition partition) {
         if (partition.turn == Turn.GONE) return;
-        // // Back off if a failed wait cleared the range, or after many empty tries (other members are faster, or the
+        // Back off if a failed wait cleared the range, or after many empty tries (other members are faster, or the
         // leader is unknown).
         if (partition.readable == null || ++partition.inVain > FetchWait.IN_VAIN_MAX) {
             partition.inVain = 0;
@@ -95,7 +95,7 @@ final class QueueWaits {
         if (unarmed.isEmpty()) return;
         Set<QueuePartition> all = unarmed;
         unarmed = new LinkedHashSet<>();
-        // // One fetch for each leader: a fetch across leaders would keep waiting at the others after the first
+        // One fetch for each leader: a fetch across leaders would keep waiting at the others after the first
         // response.
         Map<Integer, List<QueuePartition>> byLeader = new HashMap<>();
         for (QueuePartition each : all) {

@@ -40,7 +40,7 @@ final class CopyTurns {
             next = line.poll();
             if (next == null) free++;
         }
-        // // On another thread: copies that fail at once would otherwise start each other recursively.
+        // On another thread: copies that fail at once would otherwise start each other recursively.
         if (next != null) next.completeAsync(() -> null, threads);
     }
 }

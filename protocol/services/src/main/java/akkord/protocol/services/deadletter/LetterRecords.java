@@ -53,7 +53,7 @@ final class LetterRecords {
             if (original.hasValue()) record.setValue(original.getValue());
             record.addAllHeaders(original.getHeadersList());
         }
-        // // Last, so that looking up the last header of a name finds this failure, not an earlier one.
+        // Last, so that looking up the last header of a name finds this failure, not an earlier one.
         return record.addAllHeaders(headers(letter, offset)).build();
     }
 

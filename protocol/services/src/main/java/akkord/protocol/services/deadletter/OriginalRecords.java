@@ -134,7 +134,7 @@ final class OriginalRecords {
         FetchRequest request = FetchRequest.newBuilder()
                 .setMaxBytes(most)
                 .setUntilEnd(true)
-                // // The record was delivered, so read it whatever its transaction's outcome.
+                // The record was delivered, so read it whatever its transaction's outcome.
                 .setUncommitted(true)
                 .addPartitions(PartitionFetch.newBuilder()
                         .setTopic(source.topic())

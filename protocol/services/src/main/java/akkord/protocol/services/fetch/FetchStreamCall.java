@@ -74,7 +74,7 @@ final class FetchStreamCall {
         }
 
         CompletionStage<Optional<Pair<List<FetchPosition>, FetchResponse>>> next(List<FetchPosition> positions) {
-            // // The client has taken the previous response.
+            // The client has taken the previous response.
             share.giveBack();
             wait.found();
             if (begun) return positions.isEmpty() ? over() : look(positions, List.of());

@@ -63,7 +63,7 @@ public final class RemoteFetch implements Fetch {
         this.settings = settings;
         this.memory = NodeMemory.of(system);
         this.here = new LocalFetch(system, led, settings);
-        // // No size limit: the leader limits its responses, as for its own clients.
+        // No size limit: the leader limits its responses, as for its own clients.
         this.peers = new PeerClients<>(
                 ports, FetchClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
     }

@@ -55,7 +55,7 @@ final class GroupLags {
     /** Starts a round if one is due. If the round takes too long, returns the previous result while it continues. */
     CompletableFuture<List<GroupLag>> fresh() {
         if (round.isDone() && nanos.getAsLong() - staleAtNanos >= 0) round = newRound();
-        // // Half the timeout, since another node may be waiting for this response.
+        // Half the timeout, since another node may be waiting for this response.
         return round.copy()
                 .completeOnTimeout(latest, context.settings().answerWithin().toMillis() / 2, TimeUnit.MILLISECONDS);
     }

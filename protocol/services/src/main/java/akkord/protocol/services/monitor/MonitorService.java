@@ -49,7 +49,7 @@ public final class MonitorService implements Monitor {
     private final Usages usages;
     private final Sampler sampler;
 
-    // // Created lazily, so that the node's start does not wait for their classes.
+    // Created lazily, so that the node's start does not wait for their classes.
     private final Supplier<PositionLags> positions;
     private final Supplier<GroupLags> lags;
 

@@ -89,7 +89,7 @@ final class Usages {
     }
 
     private static TopicUsage sum(TopicUsage one, TopicUsage other) {
-        // // Two nodes may briefly both report a partition as its leader.
+        // Two nodes may briefly both report a partition as its leader.
         Map<Integer, PartitionUsage> partitions = new TreeMap<>();
         for (TopicUsage part : List.of(one, other))
             part.getPartitionsList().forEach(partition -> partitions.put(partition.getPartition(), partition));

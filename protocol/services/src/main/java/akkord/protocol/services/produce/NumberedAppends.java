@@ -106,7 +106,7 @@ final class NumberedAppends {
         LogReader log = at.view().log();
         if (log == null) return appended;
         LogAnswer<Boolean> isSame = LogAnswer.of(at, () -> isSame(log, sent, appended.baseOffset()));
-        // // If the stored records cannot be read any more, trust the duplicate check.
+        // If the stored records cannot be read any more, trust the duplicate check.
         if (!(isSame instanceof LogAnswer.Given<Boolean> given) || given.value()) return appended;
         return new NotAppended(new Refusal(
                 ErrorCode.INVALID_REQUEST,

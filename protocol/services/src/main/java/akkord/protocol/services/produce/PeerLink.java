@@ -89,7 +89,7 @@ final class PeerLink {
             stream = older;
             refusal = stream == null ? enqueue(request) : null;
         }
-        // // Outside the lock: callbacks may take their own locks and send again at once.
+        // Outside the lock: callbacks may take their own locks and send again at once.
         if (stream != null) request.sendBy(stream);
         else if (refusal != null) request.fail(refusal);
     }
@@ -101,7 +101,7 @@ final class PeerLink {
         long number = ++last;
         request.number(number);
         if (requests.offer(request).equals(QueueOfferResult.dropped())) return tooMany("node " + node.id());
-        // // Register even if the stream has just failed: ended() handles all pending requests.
+        // Register even if the stream has just failed: ended() handles all pending requests.
         waiting.put(number, request);
         waitingFor.put(request.partition(), before + 1);
         request.answer().whenComplete((answer, failure) -> forget(number));
@@ -133,7 +133,7 @@ final class PeerLink {
             waiting.clear();
             waitingFor.clear();
             if (isUnknownThere(failure)) {
-                // // The node lacks the call, so it has written none of these requests.
+                // The node lacks the call, so it has written none of these requests.
                 ForwardStream stream = ForwardStream.open(peers, node, waitingMax);
                 left.forEach(request -> request.sendBy(stream));
                 older = stream;

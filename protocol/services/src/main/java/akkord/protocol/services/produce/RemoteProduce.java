@@ -45,7 +45,7 @@ final class RemoteProduce {
     CompletableFuture<AppendResult> produce(
             NodeImage leader, ProduceRequest request, ProducePlan plan, int partition, Duration atMost) {
         ForwardedBatches passed = new ForwardedBatches(request, plan, partition, partBytesMax);
-        // // Later than the client's timeout; this only frees the request's slot.
+        // Later than the client's timeout; this only frees the request's slot.
         long millis = atMost.plus(slack).toMillis();
         CompletableFuture<AppendResult> answer = passed.answer().orTimeout(millis, TimeUnit.MILLISECONDS);
         CompletableFuture<Boolean> replaced = leaders.whenReplaced(leader, List.of(passed.partition()));

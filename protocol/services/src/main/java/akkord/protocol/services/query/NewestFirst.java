@@ -54,7 +54,7 @@ final class NewestFirst {
                     QueryResponse.newBuilder().addRecords(record).build()));
         for (QueryProgress progress : answer.getProgressList())
             all.add(new TimedAnswer(
-                    // // Progress without a timestamp bound is passed on at once.
+                    // Progress without a timestamp bound is passed on at once.
                     progress.hasLatestLeftMs() ? progress.getLatestLeftMs() : Long.MAX_VALUE,
                     QueryResponse.newBuilder().addProgress(progress).build()));
         return all;

@@ -30,7 +30,7 @@ final class PagedMerge {
 
     private static final int FIRST_PAGE_RECORDS = 8;
 
-    /** What a parsed record takes on the heap beyond its serialized size, roughly. */
+    /** The approximate heap overhead of a parsed record beyond its serialized size. */
     private static final int RECORD_OVERHEAD_BYTES = 256;
 
     private static final long UNKNOWN = Long.MAX_VALUE;

@@ -98,7 +98,7 @@ final class PartitionQuery {
                     "topic \"" + partition.topic() + "\" was deleted and made anew meanwhile");
         NodeImage leader = context.leaders().elsewhere(partition);
         if (leader == null) return LocalQuery.source(context, spareTime, partition, topicId, rest);
-        // // Poll the metadata: a leader that died silently, as by a power loss, never ends the stream.
+        // Poll the metadata: a leader that died silently, as by a power loss, never ends the stream.
         Source<QueryResponse, ?> ended = Source.tick(LOOK_EVERY, LOOK_EVERY, leader)
                 .mapConcat(asked -> {
                     if (isLedBy(asked)) return List.of();

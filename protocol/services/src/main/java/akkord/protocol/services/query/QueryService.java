@@ -50,7 +50,7 @@ public final class QueryService implements Query {
                     ? LocalQuery.source(context, spareTime, partition, id, request)
                     : PartitionQuery.source(context, spareTime, partition, id, request, leaderWithin);
         };
-        // // A forwarded query is counted by the node that the client called.
+        // A forwarded query is counted by the node that the client called.
         if (in.getOnlyHere()) return together(in, partitions, source);
         // An older leader would ignore these fields, and miss records without an error.
         if (in.getIgnoreCase() || in.getUncommitted())
@@ -104,7 +104,7 @@ public final class QueryService implements Query {
         Source<QueryResponse, NotUsed> all = in.getNewestFirst()
                 ? NewestFirst.of(each)
                 : Source.from(each).flatMapMerge(settings.partitionsAtATime(), one -> one);
-        // // The field is unsigned, so a negative value is effectively unlimited.
+        // The field is unsigned, so a negative value is effectively unlimited.
         return in.getMaxRecords() <= 0 ? all : FirstRecords.of(all, in.getMaxRecords());
     }
 

@@ -129,7 +129,7 @@ public final class MethodRights {
             row("Balance/Drain").needsOnCluster(ALTER).shows(VisibleParts::plan),
             row("Balance/Undrain").needsOnCluster(ALTER).shows(VisibleParts::plan),
             row("Balance/Unpin").needsOnCluster(ALTER).shows(VisibleParts::plan),
-            // // Backups read and change everything, so they need the right that can also grant any ACL.
+            // Backups read and change everything, so they need the right that can also grant any ACL.
             row("Backups/Hold").needsOnCluster(ALTER),
             row("Backups/ListUnfinished").needsOnCluster(ALTER),
             row("Backups/DescribeContents").needsOnCluster(ALTER),

@@ -1,6 +1,6 @@
 /**
- * What each gRPC method needs, what its answers may show, and which quota it counts against: the table is
- * {@link akkord.protocol.services.rights.MethodRights}. Functions of messages and rights only; {@code access} applies them.
+ * The rights, response filters and quotas of each gRPC method, in the table {@link
+ * akkord.protocol.services.rights.MethodRights}. Only functions of messages and rights; {@code access} applies them.
  */
 @NullMarked
 package akkord.protocol.services.rights;

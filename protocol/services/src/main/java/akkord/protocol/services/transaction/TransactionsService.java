@@ -118,7 +118,7 @@ public final class TransactionsService implements Transactions {
                         () -> context.groups()
                                 .<GroupReply.OffsetsCommitted>ask(
                                         group,
-                                        // // The group asks the transaction coordinator, which may wait for the
+                                        // The group asks the transaction coordinator, which may wait for the
                                         // previous transaction to end.
                                         context.settings().busyMax(),
                                         replyTo -> new GroupCommand.CommitInTransaction(

@@ -39,7 +39,7 @@ final class FeatureLevels {
             supported(response, name, offer.version(), offer.version());
             if (level >= offer.fromLevel()) finalized(response, name, offer.version());
         });
-        // // Clients cache the features until they see a higher epoch.
+        // Clients cache the features until they see a higher epoch.
         response.setFinalizedFeaturesEpoch(level);
     }
 

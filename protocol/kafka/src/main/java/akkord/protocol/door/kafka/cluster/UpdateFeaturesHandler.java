@@ -40,7 +40,7 @@ final class UpdateFeaturesHandler implements RequestHandler<UpdateFeaturesReques
         int wanted = present;
         for (FeatureUpdateKey update : request.featureUpdates()) {
             int level = FeatureLevels.levelFor(update.feature(), update.maxVersionLevel(), present);
-            // // A downgrade: the upgrade refuses it, and with it the whole request.
+            // A downgrade: the upgrade refuses it, and with it the whole request.
             if (level < present) return level;
             if (level > present && update.upgradeType() != UPGRADE)
                 throw new RefusedException(

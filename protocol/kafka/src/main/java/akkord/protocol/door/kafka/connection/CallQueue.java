@@ -105,7 +105,7 @@ final class CallQueue {
 
     private boolean writeReady() {
         boolean written = false;
-        // // When the door's total is over its limit, count each written response before writing the next.
+        // When the door's total is over its limit, count each written response before writing the next.
         while (isHeadReady() && maySend() && !(written && unsentOfAll.isFull())) {
             Call head = underWay.remove();
             requestBytesUnderWay -= head.frameBytes();

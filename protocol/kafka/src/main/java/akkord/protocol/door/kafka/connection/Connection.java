@@ -100,7 +100,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         reading = true;
         liveness.active();
         frames.read((ByteBuf) message);
-        // // Otherwise Netty would keep reading until the end of its read loop.
+        // Otherwise Netty would keep reading until the end of its read loop.
         if (!isReady() && !saidGoodbye) channel.config().setAutoRead(false);
     }
 
@@ -253,7 +253,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         if (isReady()) frames.deliver();
         boolean ready = isReady();
         channel.config().setAutoRead(ready || saidGoodbye);
-        // // The receive timeout does not run while reading is paused.
+        // The receive timeout does not run while reading is paused.
         liveness.insideFrame(ready && frames.isInsideFrame());
     }
 
@@ -343,7 +343,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     @Override
     public void channelInactive(ChannelHandlerContext ignored) {
-        // // Handle the buffered requests: records with acks=0 would not be resent.
+        // Handle the buffered requests: records with acks=0 would not be resent.
         inputEnded = true;
         goneDuringPause = mute.isOn();
         try {

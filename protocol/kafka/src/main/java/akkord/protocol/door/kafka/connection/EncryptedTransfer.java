@@ -59,7 +59,7 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         tls.handshakeFuture().addListener(done -> {
             try {
                 if (done.isSuccess()) login.tlsEstablished(tls.engine().getSession());
-                // // Log only TLS errors, not port checks that just connect and close.
+                // Log only TLS errors, not port checks that just connect and close.
                 else if (done.cause() instanceof SSLException)
                     refuse(channel, "the TLS handshake has failed: " + ChannelTls.reason(done.cause()));
             } catch (AuthenticationException nameless) {
@@ -115,14 +115,14 @@ final class EncryptedTransfer extends ChannelDuplexHandler {
         unsent.count(bytesUnderWay);
         boolean isLast = readOfRegion == region.count();
         if (isLast) readOfRegion = 0;
-        // // The connection treats a region's release as the sign that it was sent.
+        // The connection treats a region's release as the sign that it was sent.
         region.retain();
         context.write(piece, isLast ? waiting.remove() : context.newPromise()).addListener(sent -> {
             region.release();
             bytesUnderWay -= bytes;
             unsent.count(bytesUnderWay);
             if (!sent.isSuccess()) context.close();
-            // // In a separate task, so that other connections get a turn between pieces.
+            // In a separate task, so that other connections get a turn between pieces.
             else if (bytesUnderWay == 0 && !waiting.isEmpty())
                 context.executor().execute(() -> flush(context));
         });

@@ -73,7 +73,7 @@ final class PartialRequests {
                 wanted = bytes;
                 waitsSinceNanos = System.nanoTime();
                 waiting.add(this);
-                // // Check again: memory released just before this share was queued did not wake it.
+                // Check again: memory released just before this share was queued did not wake it.
                 if (!fits(PartialRequests.this.held.get(), bytes) || !waiting.remove(this)) return false;
             }
             held += bytes;

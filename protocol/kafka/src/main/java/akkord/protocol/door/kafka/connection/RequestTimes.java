@@ -15,7 +15,7 @@ public final class RequestTimes {
     private final Map<String, Durations> byRequest = new ConcurrentHashMap<>();
 
     RequestTimes() {
-        // // Alerts query these metrics even before the first such request.
+        // Alerts query these metrics even before the first such request.
         List.of("Produce", "FetchConsumer", "FetchFollower").forEach(name -> byRequest.put(name, new Durations()));
     }
 

@@ -72,7 +72,7 @@ final class ResponseEncoder {
             counters.regions().increment();
             regionBytes += cut.records().sizeInBytes();
         }
-        // // A response that ends with a region signals completion through that region.
+        // A response that ends with a region signals completion through that region.
         if (bytes.writerIndex() > from)
             channel.write(bytes.retainedSlice(from, bytes.writerIndex() - from)).addListener(onSent);
         counters.regionBytes().add(regionBytes);

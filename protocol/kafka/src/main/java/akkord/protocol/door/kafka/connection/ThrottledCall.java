@@ -137,7 +137,7 @@ final class ThrottledCall {
         if (millis <= 0
                 || call.key().messageType.responseSchemas()[answer.version()].get("throttle_time_ms") == null)
             return answer;
-        // // Copy, since a handler may reuse a response. Those with records are never shared and cannot be copied.
+        // Copy, since a handler may reuse a response. Those with records are never shared and cannot be copied.
         ApiMessage own = fetched ? message : (ApiMessage) message.duplicate();
         try {
             // the generated messages have no interface for it

@@ -28,7 +28,7 @@ final class FetchHandler implements RequestHandler<FetchRequestData> {
 
     @Override
     public void handle(Call call, FetchRequestData request) {
-        // // A closing client waits for this response, which is queued behind that of its last, waiting fetch.
+        // A closing client waits for this response, which is queued behind that of its last, waiting fetch.
         if (request.sessionEpoch() == FetchPlan.EPOCH_FINAL && request.topics().isEmpty()) call.hurryEarlier();
         FetchPlan plan = FetchPlan.of(request, call.version(), call.caller().principal(), sessions, System.nanoTime());
         FetchAnswer answer = new FetchAnswer(call, plan, current);

@@ -53,7 +53,7 @@ public record FetchPlan(Errors error, @Nullable FetchSession session, boolean in
             return refused(Errors.INVALID_FETCH_SESSION_EPOCH);
         List<FetchTarget> targets = session.targets();
         if (!targets.isEmpty()) return new FetchPlan(Errors.NONE, session, true, targets);
-        // // No partitions are left: close the session, which the response signals by session id 0.
+        // No partitions are left: close the session, which the response signals by session id 0.
         sessions.close(session.id());
         return new FetchPlan(Errors.NONE, null, false, targets);
     }

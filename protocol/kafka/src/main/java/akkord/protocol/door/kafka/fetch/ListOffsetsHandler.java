@@ -85,7 +85,7 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData>
                 leader.ask(() -> answer(leader, wanted.timestamp(), isolation == READ_COMMITTED, slot));
         if (!(known instanceof LogAnswer.Given<Boolean> given)) slot.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
         else if (!given.value()) slot.setErrorCode(notAvailable(version).code());
-        // // Older versions lack the field, and serialization fails unless it has its default.
+        // Older versions lack the field, and serialization fails unless it has its default.
         if (version < EPOCH_FROM) slot.setLeaderEpoch(Leaders.ANY_EPOCH);
     }
 
@@ -123,7 +123,7 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData>
         } else if (timestamp >= 0) {
             return put(leader.log().firstAtOrAfter(timestamp, end), slot) || endKnown;
         } else {
-            // // There is no remote tier.
+            // There is no remote tier.
             slot.setOffset(NONE).setTimestamp(NONE);
         }
         return true;

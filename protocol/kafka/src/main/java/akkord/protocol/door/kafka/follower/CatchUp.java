@@ -40,7 +40,7 @@ final class CatchUp {
         underQuota = rates.quota().throttles(leader.view().partition(), follower);
         balancing = partition.balancing() && partition.addingReplicas().contains(follower);
         notBeforeNanos = nowNanos;
-        // // The follower has reached the previous log end. If throttled further, it would never reach the high
+        // The follower has reached the previous log end. If throttled further, it would never reach the high
         // watermark.
         if (fetchOffset >= Math.min(endWhenLastSent, leader.view().logEndOffset())) return Integer.MAX_VALUE;
         int bytes = Integer.MAX_VALUE;

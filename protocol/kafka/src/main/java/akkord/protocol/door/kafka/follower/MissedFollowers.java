@@ -31,11 +31,11 @@ final class MissedFollowers {
     }
 
     /** Scans only after a metadata change, and then for as long as a follower is missing. */
-    @SuppressWarnings("ReferenceEquality") // // the same image instance, not an equal one
+    @SuppressWarnings("ReferenceEquality") // the same image instance, not an equal one
     List<ReplicaTarget> find(Collection<ReplicaTarget> all, MetadataImage image, long nowNanos) {
         if (image == complete || nowNanos - lookedNanos < INTERVAL_NANOS) return List.of();
         lookedNanos = nowNanos;
-        // // The controller would not add a node that is not up to the in-sync replicas.
+        // The controller would not add a node that is not up to the in-sync replicas.
         NodeImage follower = image.nodes().get(node);
         if (follower == null || follower.status() != NodeStatus.UP) return List.of();
         List<ReplicaTarget> missed = all.stream()

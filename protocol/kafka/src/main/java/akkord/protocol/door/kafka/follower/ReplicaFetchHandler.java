@@ -92,7 +92,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
             refuse(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
             return;
         }
-        // // End the waiting fetch first, so that its response contains nothing that only this request asks for.
+        // End the waiting fetch first, so that its response contains nothing that only this request asks for.
         call.hurryEarlier();
         if (!session.advance(request, System.nanoTime())) {
             refuse(call, Errors.INVALID_FETCH_SESSION_EPOCH);

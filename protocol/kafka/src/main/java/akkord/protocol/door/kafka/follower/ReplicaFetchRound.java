@@ -179,7 +179,7 @@ final class ReplicaFetchRound {
         if (agreement instanceof FollowerAgreement.Diverging diverging) diverge(data, diverging.leaders());
         if (!agreed) return data;
         if (moved) tell(leader, target.wanted());
-        // // DeleteRecords waits for this follower, and an idle partition may have no other reason to respond.
+        // DeleteRecords waits for this follower, and an idle partition may have no other reason to respond.
         if (target.lacksLogStart(leader.view().logStartOffset())) urgent = true;
         if (target.lacksCompaction(leader.partition().compaction())) urgent = true;
         if (!partition.inSyncReplicas().contains(session.node()))
@@ -203,7 +203,7 @@ final class ReplicaFetchRound {
         }
         long before = bytes;
         PartitionData answer = withRecords(leader, target, data, allowance);
-        // // Respond now: if the read were put back, the throttle would count its bytes twice.
+        // Respond now: if the read were put back, the throttle would count its bytes twice.
         if (catchUp.sent(bytes - before, leader.view().logEndOffset())) urgent = true;
         return answer;
     }
@@ -212,7 +212,7 @@ final class ReplicaFetchRound {
             Leaders.Found.Leader leader, ReplicaTarget target, PartitionData data, int bytesMax) {
         LogAnswer<LogSlice> answer = slice(leader, target.wanted(), bytesMax);
         if (answer instanceof LogAnswer.Given<LogSlice> given) take(given.value(), leader, target, data);
-        // // The offset was in range a moment ago; the next fetch checks the changed log.
+        // The offset was in range a moment ago; the next fetch checks the changed log.
         else if (answer instanceof LogAnswer.OutOfRange) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
         else fail(data, Errors.KAFKA_STORAGE_ERROR);
         return data;

@@ -94,7 +94,7 @@ final class ConsumerGroupDescribeHandler implements RequestHandler<ConsumerGroup
         Assignment assignment = new Assignment();
         for (TopicIdPartitions each : assigned) {
             Optional<TopicImage> topic = image.topic(each.topic());
-            // // Skip deleted topics: their names are unknown.
+            // Skip deleted topics: their names are unknown.
             topic.ifPresent(known -> assignment
                     .topicPartitions()
                     .add(new TopicPartitions()

@@ -122,7 +122,7 @@ final class GroupOffsets {
         slots.forEach((partition, slot) -> {
             String name = partition.topic();
             Optional<TopicImage> topic = image.topic(name);
-            // // Skip deleted topics: they have no id to report.
+            // Skip deleted topics: they have no id to report.
             if (byId && topic.isEmpty()) return;
             OffsetFetchResponseTopics answers =
                     topics.computeIfAbsent(name, absent -> new OffsetFetchResponseTopics().setName(name));

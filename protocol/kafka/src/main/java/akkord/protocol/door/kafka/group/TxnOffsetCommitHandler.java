@@ -41,7 +41,7 @@ final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequ
 
     TxnOffsetCommitHandler(GroupContext context) {
         this.context = context;
-        // // The group first asks the transaction coordinator, which may wait for the previous transaction to end.
+        // The group first asks the transaction coordinator, which may wait for the previous transaction to end.
         this.timeout = Duration.ofMillis(3L * context.settings().integer(OffsetCommitHandler.TIMEOUT_MILLIS));
     }
 

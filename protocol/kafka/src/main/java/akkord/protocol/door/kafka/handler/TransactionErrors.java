@@ -31,7 +31,7 @@ public record TransactionErrors(int fencedFrom, int abortableFrom) {
     /** The error for a request to a coordinator that failed or timed out. */
     public Errors of(Throwable failure, int version) {
         Errors why = of(Failures.refusal(failure), version);
-        // // Some clients treat REQUEST_TIMED_OUT as fatal, although a retry would do.
+        // Some clients treat REQUEST_TIMED_OUT as fatal, although a retry would do.
         return why == Errors.REQUEST_TIMED_OUT ? Errors.COORDINATOR_LOAD_IN_PROGRESS : why;
     }
 }

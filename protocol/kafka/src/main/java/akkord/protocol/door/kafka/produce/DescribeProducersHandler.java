@@ -28,7 +28,7 @@ final class DescribeProducersHandler implements RequestHandler<DescribeProducers
     @Override
     public void handle(Call call, DescribeProducersRequestData request) {
         DescribeProducersResponseData response = new DescribeProducersResponseData();
-        // // One per pending partition, plus one until all have been asked.
+        // One per pending partition, plus one until all have been asked.
         AtomicInteger open = new AtomicInteger(1);
         Runnable oneLess = () -> {
             if (open.decrementAndGet() == 0) call.answer(response);

@@ -86,7 +86,7 @@ final class EarlyBatches {
             all.remove();
             ripe.addAll(ofPlace);
         }
-        // // Reschedule first, so that a failing batch does not strand the others.
+        // Reschedule first, so that a failing batch does not strand the others.
         if (!waiting.isEmpty()) lookSoon();
         for (Batch batch : ripe) batch.settle().run();
     }

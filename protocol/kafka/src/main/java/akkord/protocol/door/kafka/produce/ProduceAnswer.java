@@ -80,7 +80,7 @@ final class ProduceAnswer {
 
     void appended(PartitionProduceResponse slot, AppendResult result) {
         if (result instanceof AppendResult.Appended appended) {
-            // // A duplicate whose offset is no longer known; this code tells the client that the batch was written.
+            // A duplicate whose offset is no longer known; this code tells the client that the batch was written.
             if (appended.baseOffset() < 0) slot.setErrorCode(Errors.DUPLICATE_SEQUENCE_NUMBER.code());
             slot.setBaseOffset(appended.baseOffset())
                     .setLogAppendTimeMs(appended.logAppendTimeMillis())
@@ -104,7 +104,7 @@ final class ProduceAnswer {
             if (failed && version() >= LEADER_FROM) tellLeaders();
             call.answer(response);
         } else if (failed) {
-            // // With acks=0 there is no response: closing the connection makes the client refresh its metadata.
+            // With acks=0 there is no response: closing the connection makes the client refresh its metadata.
             call.hangUp("records sent with acks=0 could not be written");
         } else {
             call.answerNothing();

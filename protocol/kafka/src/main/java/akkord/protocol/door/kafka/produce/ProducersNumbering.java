@@ -25,7 +25,7 @@ final class ProducersNumbering {
     static @Nullable String problem(Call call, ByteBuffer batch) {
         if (call.ofConnection().hasAttr(IS_RIGHT)) return null;
         int at = batch.position();
-        // // The partition reports other defects more precisely.
+        // The partition reports other defects more precisely.
         boolean isOne = RecordBatch.compressionCodec(batch, at) <= CODEC_MAX && RecordBatch.isCrcValid(batch, at);
         if (RecordBatch.recordCount(batch, at) < 2 || !isOne) return null;
         try {

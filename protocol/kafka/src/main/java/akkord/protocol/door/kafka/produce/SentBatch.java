@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record SentBatch(ProduceTarget to, ByteBuffer bytes, PartitionProduceResponse slot, ProduceAnswer answer) {
 
     void append(LocalPartition partition) {
-        // // First, so that if this throws, no bytes are held and no result is pending.
+        // First, so that if this throws, no bytes are held and no result is pending.
         ActorRef<PartitionCommand> actor = partition.actor();
         BatchBytes held = new BatchBytes(bytes, answer.holdBytes());
         TransactionalProducer transaction = TransactionalBatches.isTransactional(bytes) ? to.transaction() : null;

@@ -93,7 +93,7 @@ final class LeaderLink implements PeerChannel.Listener {
     }
 
     void follow(FollowedPartition follower) {
-        // // The leader evicts sessions that have been idle for long.
+        // The leader evicts sessions that have been idle for long.
         if (followed.isEmpty()) session.restart();
         followed.put(follower.key(), follower);
         ask(follower);

@@ -77,7 +77,7 @@ public record ReplicaFetchSettings(
                 Transport.of(config.getString("akkord.kafka.transport")),
                 broker.integer("replica.fetch.max.bytes"),
                 broker.integer("replica.fetch.response.max.bytes"),
-                // // The leader checks a request against its own limit, which is usually the same.
+                // The leader checks a request against its own limit, which is usually the same.
                 Math.max(1, broker.requestBytesMax() / REQUEST_BYTES_PER_PARTITION),
                 broker.integer("replica.fetch.min.bytes"),
                 Duration.ofMillis(broker.integer("replica.fetch.wait.max.ms")),

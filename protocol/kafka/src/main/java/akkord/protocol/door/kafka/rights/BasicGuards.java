@@ -22,7 +22,7 @@ final class BasicGuards {
     /** Passes if the caller has {@code enough} on the cluster; otherwise applies {@code otherwise}. */
     static <Q> Guard<Q> clusterOr(Operation enough, Guard<Q> otherwise) {
         return (inspection, request) -> {
-            // // Check without auditing first: lacking this right does not deny the request.
+            // Check without auditing first: lacking this right does not deny the request.
             if (inspection.rights().allows(enough, Resource.CLUSTER))
                 inspection.rights().require(enough, Resource.CLUSTER);
             else otherwise.check(inspection, request);

@@ -52,7 +52,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 public final class RequestRights {
     private static final Map<ApiKeys, Guard<?>> TABLE = Map.ofEntries(
-            // // connection setup
+            // connection setup
             row(ApiKeys.API_VERSIONS, nothing()),
             row(ApiKeys.SASL_HANDSHAKE, nothing()),
             row(ApiKeys.SASL_AUTHENTICATE, nothing()),

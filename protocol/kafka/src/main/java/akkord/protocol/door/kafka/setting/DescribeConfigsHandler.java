@@ -31,7 +31,7 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
     @Override
     public void handle(Call call, DescribeConfigsRequestData request) {
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        // // Deduplicate, so that a small request cannot cause a huge response.
+        // Deduplicate, so that a small request cannot cause a huge response.
         for (DescribeConfigsResource resource : new LinkedHashSet<>(request.resources()))
             response.results().add(describe(resource, request));
         call.answer(response);

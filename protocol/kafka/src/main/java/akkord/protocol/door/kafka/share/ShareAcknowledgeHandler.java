@@ -54,7 +54,7 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
 
     private void acknowledge(Call call, ShareAcknowledgeRequestData request, ShareSession session) {
         boolean ends = request.shareSessionEpoch() == ShareFetchPlan.EPOCH_FINAL;
-        // // End the member's waiting fetch, so that it acquires nothing for a closing session.
+        // End the member's waiting fetch, so that it acquires nothing for a closing session.
         if (ends) call.hurryEarlier();
         door.acknowledging()
                 .acknowledge(

@@ -36,7 +36,7 @@ final class ShareEndings {
         if (!sessions.close(session)) return;
         String member = session.member().id();
         for (PartitionKey key : session.held()) {
-            // // The member may since have acquired records through the partition's new leader.
+            // The member may since have acquired records through the partition's new leader.
             if (!(leaders.find(key, Leaders.ANY_EPOCH) instanceof Leaders.Found.Leader)) continue;
             ShareKey share = session.member().share(key);
             keepers.releaseAll(member, share);

@@ -40,7 +40,7 @@ final class ShareFetchHandler implements RequestHandler<ShareFetchRequestData> {
             refuse(call, Errors.INVALID_REQUEST, problem);
             return;
         }
-        // // End the member's waiting fetch, so that it acquires nothing for a closing session.
+        // End the member's waiting fetch, so that it acquires nothing for a closing session.
         if (request.shareSessionEpoch() == ShareFetchPlan.EPOCH_FINAL) call.hurryEarlier();
         ShareMember member = new ShareMember(request.groupId(), request.memberId());
         ShareFetchPlan plan = ShareFetchPlan.of(request, member, call.ofConnection(), door.sessions());

@@ -181,7 +181,7 @@ final class ShareFetchRound {
         try {
             call.eventLoop().execute(action);
         } catch (RejectedExecutionException stopped) {
-            // // The door and its connections are closed, so release the records.
+            // The door and its connections are closed, so release the records.
             for (KeeperRequest each : asked) giveBack(each);
             call.hangUp("the node stops");
         }
@@ -194,7 +194,7 @@ final class ShareFetchRound {
 
     private void take(KeeperRequest asked, List<Rest> rests) {
         if (asked.reply().isCompletedExceptionally()) {
-            // // The keeper is moving or its node is down; it will be restarted.
+            // The keeper is moving or its node is down; it will be restarted.
             nothing.add(asked);
             return;
         }

@@ -114,7 +114,7 @@ final class ShareReader {
             return new Outcome(Errors.NONE, slice);
         }
         giveBackAll(member, asked.share(), ranges);
-        // // The log start offset has just advanced; the next acquire request passes it to the keeper.
+        // The log start offset has just advanced; the next acquire request passes it to the keeper.
         boolean isDeleted = answer instanceof LogAnswer.OutOfRange;
         return new Outcome(isDeleted ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR, null);
     }

@@ -32,7 +32,7 @@ final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsRequestD
     public void handle(Call call, DeleteRecordsRequestData request) {
         long deadlineMillis = SteadyTime.millis() + Math.max(0, request.timeoutMs());
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
-        // // One per pending partition, plus one until all have been asked.
+        // One per pending partition, plus one until all have been asked.
         AtomicInteger open = new AtomicInteger(1);
         Runnable oneLess = () -> {
             if (open.decrementAndGet() == 0) call.answer(response);

@@ -121,7 +121,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
                 .setControllerId(image.controllerNode())
                 .setClusterAuthorizedOperations(
                         Operations.onCluster(request.includeClusterAuthorizedOperations(), call.rights()));
-        // // Omit nodes that do not serve: a client would hang on a frozen one. This node evidently responds.
+        // Omit nodes that do not serve: a client would hang on a frozen one. This node evidently responds.
         for (NodeImage node : new TreeMap<>(image.nodes()).values())
             if (node.status().serves() || node.id() == context.nodeId())
                 node.listener(call.listener())

@@ -70,7 +70,7 @@ final class DescribeTransactionsHandler implements RequestHandler<DescribeTransa
         TopicDataCollection topics = new TopicDataCollection();
         for (TopicIdPartition partition : partitions) {
             String name = image.topicNames().get(partition.topic());
-            // // The topic has been deleted.
+            // The topic has been deleted.
             if (name == null) continue;
             TopicData topic = topics.find(name);
             if (topic == null) {

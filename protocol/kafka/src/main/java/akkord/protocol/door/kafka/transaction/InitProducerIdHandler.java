@@ -29,7 +29,7 @@ final class InitProducerIdHandler implements RequestHandler<InitProducerIdReques
     @Override
     public void handle(Call call, InitProducerIdRequestData request) {
         String transactionalId = request.transactionalId();
-        // // Without a transactional id, this is the only check of the producer id and epoch.
+        // Without a transactional id, this is the only check of the producer id and epoch.
         boolean half = (request.producerId() == NONE) != (request.producerEpoch() == NONE);
         if (half || "".equals(transactionalId)) refuse(call, Errors.INVALID_REQUEST);
         else if (transactionalId == null) giveId(call);

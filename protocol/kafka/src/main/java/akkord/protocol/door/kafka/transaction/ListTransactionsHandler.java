@@ -45,7 +45,7 @@ final class ListTransactionsHandler implements RequestHandler<ListTransactionsRe
         Set<String> unknown = new LinkedHashSet<>(request.stateFilters());
         unknown.removeAll(STATES);
         context.transactions().listHere().whenComplete((listed, failure) -> {
-            // // the only error on which clients retry
+            // the only error on which clients retry
             if (failure != null) refuse(call, Errors.COORDINATOR_LOAD_IN_PROGRESS);
             else
                 call.answer(new ListTransactionsResponseData()

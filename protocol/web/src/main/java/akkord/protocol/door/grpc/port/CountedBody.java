@@ -14,8 +14,8 @@ import akka.util.ByteString;
 import akkord.protocol.memory.MemoryAccount;
 
 /**
- * Counts each message of a response until the connection has taken it, and tells the budget how fast the client reads. A large
- * message leaves in pieces. They are copies, since a slice in a later stage would keep the whole message.
+ * Counts each response message in the budget until the connection has taken it, and reports how fast the client reads.
+ * A large message is sent in pieces, which are copies, since a slice in a later stage would retain the whole message.
  */
 final class CountedBody extends GraphStage<FlowShape<ChunkStreamPart, ChunkStreamPart>> {
 

@@ -85,17 +85,17 @@ public final class Exchange {
         return streamId;
     }
 
-    /** For what the call keeps as long as it runs. */
+    /** The account for memory that the call holds as long as it runs. */
     public MemoryAccount call() {
         return call;
     }
 
-    /** For the request message that is arriving. */
+    /** The account for the request message that is arriving. */
     public MemoryAccount receiving() {
         return receiving;
     }
 
-    /** For decoded requests; the response is counted here, too. */
+    /** The account for decoded requests and for the response. */
     public MemoryAccount inFlight() {
         return inFlight;
     }

@@ -17,7 +17,7 @@ final class HeaderBlockBound {
         this.bytesMax = bytesMax;
     }
 
-    /** False from the moment on that a frame announces too much. */
+    /** False once a frame header has announced more than the limit. */
     boolean admits(ByteString chunk) {
         frames.scan(chunk);
         return blockBytes <= bytesMax;

@@ -23,15 +23,16 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Akka HTTP's layers for HTTP/2, which here do not learn that a client allows frames above the default of 16 KiB. They hold two frames
- * for each stream whose client does not read: that would be up to 32 MiB, outside of the node's bounds on answers.
+ * Akka HTTP's HTTP/2 layers, with the client's maximum frame size hidden so that the default of 16 KiB applies. The
+ * layers buffer two frames for each stream whose client does not read, which could otherwise be 32 MiB outside the
+ * node's limits on responses.
  */
 final class Http2Layers {
     /** RFC 9113, section 6.5.2. */
     private static final int MAX_FRAME_SIZE = 5;
 
     private final ServerSettings settings;
-    // Shared by all connections: each of the two has a parser of headers, which is large.
+    // Shared by all connections, because each of the two has a large header parser.
     private final BidiFlow<HttpResponse, Http2SubStream, Http2SubStream, HttpRequest, NotUsed> messages;
     private final BidiFlow<FrameEvent, ByteString, ByteString, FrameEvent, NotUsed> frames;
 

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Learns from a connection's frames when each HTTP/2 stream is over. Akka HTTP does not tell: it takes a small response at once even
- * if the client grants no window, and never runs the response of a stream that was reset. Frames come from the connection's stream;
- * {@link #closed} is for any thread.
+ * Detects from a connection's frames when each HTTP/2 stream closes. Akka HTTP does not report that: it takes a small
+ * response at once even if the client grants no window, and never runs the response of a reset stream. Frames arrive on
+ * the connection's stream; {@link #closed} is for any thread.
  */
 final class Http2Streams {
 

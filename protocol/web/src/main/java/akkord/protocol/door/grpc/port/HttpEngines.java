@@ -77,10 +77,10 @@ final class HttpEngines {
     }
 
     /**
-     * Serves one connection in the protocol that its first bytes are of, or in HTTP/2 from an {@link UpgradeOffer} on.
+     * Serves one connection in the protocol that its first bytes show, or in HTTP/2 after an {@link UpgradeOffer}.
      *
-     * @param frames sees all that a client of HTTP/2 sends, before the engine does
-     * @param streams is told all that is sent to a client of HTTP/2
+     * @param frames sees all bytes from an HTTP/2 client before the engine does
+     * @param streams sees all bytes sent to an HTTP/2 client
      */
     Flow<SslTlsInbound, SslTlsOutbound, CompletionStage<Done>> serve(
             Function<HttpRequest, CompletionStage<HttpResponse>> handler,
@@ -188,7 +188,7 @@ final class HttpEngines {
                 HttpConnectionIdleTimeoutBidi.apply(settings.timeouts().idleTimeout(), Option.apply(remote)));
     }
 
-    /** For the whole of a connection's stream: the engines rely on hearing of a failure before they are cancelled. */
+    /** Attributes for a connection's whole stream: the engines must see a failure before they are cancelled. */
     Attributes attributes() {
         return Http$.MODULE$.cancellationStrategyAttributeForDelay(settings.streamCancellationDelay());
     }

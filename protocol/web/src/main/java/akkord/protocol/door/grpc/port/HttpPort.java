@@ -44,8 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts connections and gives their requests to one handler. The bytes of each pass through the quota on new connections, the bound
- * on strangers, the memory budget, TLS, and the bound on header blocks, in this order.
+ * Accepts connections and passes their requests to one handler. Each connection goes through the quota on new
+ * connections, the limit on unauthenticated connections, the memory budget, TLS, and the limit on header blocks, in
+ * this order.
  */
 public final class HttpPort {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
@@ -68,8 +69,9 @@ public final class HttpPort {
     private final AtomicInteger open = new AtomicInteger();
 
     /**
-     * @param tls makes the engine of each new connection; empty: no TLS
-     * @param asksForCredentials whether a connection is a stranger's until {@link PortConnection#authenticated}
+     * @param tls creates the engine of each new connection; empty for no TLS
+     * @param asksForCredentials whether a connection counts as unauthenticated until {@link
+     *     PortConnection#authenticated}
      */
     public record Protection(Optional<Supplier<SSLEngine>> tls, boolean asksForCredentials, QuotaLedger quotas) {}
 
@@ -102,7 +104,10 @@ public final class HttpPort {
         return engines.terminate(deadline);
     }
 
-    /** Connections are accepted only as fast as TLS gets on: a crowd waits in the system's queue, where it costs nothing and loses no place. */
+    /**
+     * Accepts connections only as fast as the TLS threads progress, so that a burst waits in the listen backlog, in
+     * order and at no cost.
+     */
     private CompletionStage<Tcp.IncomingConnection> behindHandshakes(Tcp.IncomingConnection socket) {
         return protection.tls().isEmpty()
                 ? CompletableFuture.completedFuture(socket)

@@ -5,14 +5,14 @@ import akkord.protocol.services.access.CallerServices;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The one way from a request on the gRPC port, be it gRPC or plain HTTP, to the services. Any thread. */
+/** The only path from a request on the gRPC port, gRPC or plain HTTP, to the services. Any thread. */
 public interface PortAccess {
     /**
-     * Finds out who has sent a request: by its header {@code Authorization} (Basic or Bearer), or else by the certificate of its
-     * connection. The header {@code client-id} names the client for quotas. The body is not touched.
+     * Authenticates a request by its {@code Authorization} header (Basic or Bearer), or else by its connection's
+     * certificate. The {@code client-id} header names the client for quotas. Does not read the body.
      *
-     * @return fails with a {@code StatusRuntimeException} that has a sentence: UNAUTHENTICATED, or UNAVAILABLE, after which clients
-     *     try again, when the credentials cannot be checked now
+     * @return fails with a {@code StatusRuntimeException} with a description: UNAUTHENTICATED, or the retriable
+     *     UNAVAILABLE if the credentials cannot be checked now
      */
     CompletionStage<CallerServices> authenticate(HttpRequest request);
 
@@ -22,6 +22,6 @@ public interface PortAccess {
     /** Whether the port speaks TLS. */
     boolean isEncrypted();
 
-    /** False once the node has begun to stop. Anybody may know. */
+    /** False once the node has begun to stop. Needs no authentication. */
     boolean isServing();
 }

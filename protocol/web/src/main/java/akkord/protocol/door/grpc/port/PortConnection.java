@@ -93,16 +93,19 @@ public final class PortConnection {
         return Optional.ofNullable(engine).map(SSLEngine::getSession);
     }
 
-    /** A request of it has come with good credentials, or needs none: the bounds on strangers no longer apply. */
+    /**
+     * Marks the connection as authenticated, after a request with valid credentials or one that needs none. This lifts
+     * the limits on unauthenticated connections.
+     */
     public void authenticated() {
         authenticated.complete(null);
     }
 
-    /** One check of credentials after the other: a thousand streams of one connection must not take a thousand places in the line. */
+    /** Runs this connection's credential checks one at a time, so that its streams cannot fill the shared queue. */
     public <T> CompletionStage<T> inTurn(Executor executor, Supplier<CompletionStage<T>> check) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<Void> before = lastTurn.getAndSet(turn);
-        // a long line would otherwise be worked off on one stack
+        // A long queue would otherwise be run recursively on one stack.
         Executor where = before.isDone() ? Runnable::run : executor;
         return before.thenComposeAsync(
                         free -> ended
@@ -112,12 +115,12 @@ public final class PortConnection {
                 .whenComplete((result, failure) -> turn.complete(null));
     }
 
-    /** Whether it is worth a line in the log: a client may repeat a refused call as fast as it can. */
+    /** Whether to log this refusal; a client may repeat a refused call as fast as it can. */
     public synchronized boolean isNewRefusal(String reason) {
         return refusals.size() < REFUSALS_LOGGED_MAX && refusals.add(reason);
     }
 
-    /** Checks that still wait for their turn are not made. */
+    /** Releases the connection's memory. Queued credential checks are skipped. */
     void ended() {
         ended = true;
         account.close();
@@ -204,8 +207,8 @@ public final class PortConnection {
     }
 
     /**
-     * Holds back what a stranger sends beyond the bound. That is no fault yet: clients send records right behind their credentials,
-     * which may still be being checked.
+     * Delays an unauthenticated connection's bytes beyond the limit. That is not yet an error: clients send records
+     * right after their credentials, which may still be being checked.
      */
     CompletionStage<ByteString> admit(ByteString bytes) {
         if (authenticated.isDone() || unansweredBytes.getAndAdd(bytes.size()) < settings.unauthenticatedBytesMax())
@@ -220,7 +223,10 @@ public final class PortConnection {
                 });
     }
 
-    /** What is answered holds no memory, so that a check of health may use one connection for ever. */
+    /**
+     * Resets the unauthenticated byte count once all requests are answered, so that health checks can reuse a
+     * connection forever.
+     */
     CompletionStage<HttpResponse> serve(
             HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         if (authenticated.isDone()) return handler.apply(request);
@@ -230,7 +236,10 @@ public final class PortConnection {
         });
     }
 
-    /** Ends it at once, with a line in the log. Returns what Akka HTTP takes for an ordinary broken connection. */
+    /**
+     * Closes the connection at once and logs why. Returns an exception that Akka HTTP treats as an ordinary broken
+     * connection.
+     */
     StreamTcpException close(String why) {
         if (!closed.getAndSet(true)) LOG.info("closing the connection of {} to the gRPC port: {}", remote, why);
         StreamTcpException end = new StreamTcpException(why);
@@ -238,7 +247,7 @@ public final class PortConnection {
         return end;
     }
 
-    /** By {@link #close}: what is still on its way in is to be dropped. */
+    /** Whether {@link #close} was called, so that further input must be dropped. */
     boolean isClosed() {
         return closed.get();
     }

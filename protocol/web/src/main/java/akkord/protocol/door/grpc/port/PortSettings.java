@@ -16,7 +16,10 @@ record PortSettings(
     /** The stages of HTTP/2, measured at 45 to 65 KB. */
     static final long PLAIN_CONNECTION_BYTES = 64 * 1024;
 
-    /** The body of a request that upgrades its connection may cost what a header block may, and has to fit what a stranger may send. */
+    /**
+     * The body limit of an upgrade request: the size of a header block, and within the limit for unauthenticated
+     * connections.
+     */
     long upgradeBodyBytesMax() {
         return Math.min(headerBlockBytesMax, unauthenticatedBytesMax / 2);
     }

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Which offers to go on in HTTP/2 ({@code Upgrade: h2c}, RFC 7540, section 3.2) are taken. The others are answered in HTTP/1.1. */
+/**
+ * Decides which HTTP/2 upgrade requests ({@code Upgrade: h2c}, RFC 7540, section 3.2) are accepted. The others are
+ * answered in HTTP/1.1.
+ */
 final class UpgradeOffer {
     private UpgradeOffer() {}
 

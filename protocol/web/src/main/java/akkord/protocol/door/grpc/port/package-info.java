@@ -1,6 +1,6 @@
 /**
- * The sockets of the gRPC port: TLS, the choice between HTTP/1.1 and HTTP/2, and the bounds on what a connection may cost before it
- * has said who it is. Counts connections, calls and unsent responses in the memory budget. Knows nothing of services or
+ * The sockets of the gRPC port: TLS, the choice between HTTP/1.1 and HTTP/2, and the limits on unauthenticated
+ * connections. Counts connections, calls and unsent responses in the memory budget. Knows nothing of services or
  * credentials.
  */
 @NullMarked

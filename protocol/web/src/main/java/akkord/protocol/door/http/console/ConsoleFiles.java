@@ -29,7 +29,10 @@ final class ConsoleFiles {
     private static final Map<String, String> LIBRARIES =
             Map.of("lib/preact.js", "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js");
 
-    /** Only the node's own files run, no other site frames the page, and the browser refuses to make markup of any text. */
+    /**
+     * Allows only the node's own scripts, forbids framing by other sites, and makes the browser refuse to turn text
+     * into markup.
+     */
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
             + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
             + "require-trusted-types-for 'script'";
@@ -40,7 +43,7 @@ final class ConsoleFiles {
 
     HttpResponse answer(HttpCall call, String name) {
         Content content = read.computeIfAbsent(name, ConsoleFiles::load);
-        // The browser asks each time whether its copy is still good, so that no page is half of an older version.
+        // The browser revalidates on each use, so that a page never mixes files of two versions.
         HttpResponse response = HttpResponse.create()
                 .addHeader(RawHeader.create("Cache-Control", "no-cache"))
                 .addHeader(RawHeader.create("ETag", content.tag()))

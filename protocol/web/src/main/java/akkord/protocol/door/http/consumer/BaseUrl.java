@@ -5,7 +5,7 @@ import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 
 /**
- * Chooses the address in a consumer's {@code base_uri}, which must lead to the very node that has the instance.
+ * Chooses the address in a consumer's {@code base_uri}, which must lead to the node that has the instance.
  *
  * @param own the node's advertised URL
  * @param isConfigured whether {@code akkord.http.advertised-url} has set it
@@ -14,8 +14,8 @@ import com.google.common.net.InetAddresses;
 record BaseUrl(String own, boolean isConfigured, String host) {
 
     /**
-     * The address that the request has named, as in the REST Proxy, so that it works behind a port mapping. Before several nodes a
-     * foreign name may be a load balancer's, and the node names itself.
+     * Uses the request's host, as the REST Proxy does, so that it works behind a port mapping. In a cluster of several
+     * nodes another host name may be a load balancer's, so the node's own URL is used.
      */
     String of(Uri request, int nodes) {
         String named = request.getHost().address();

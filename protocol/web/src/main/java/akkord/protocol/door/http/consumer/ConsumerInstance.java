@@ -35,18 +35,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One consumer: it has a subscription, or partitions that its client chose, or neither. Any thread; its private methods run in its
- * turns. Every request brings the services of its caller, so it has the rights of that moment.
+ * One consumer, with a subscription, a manual assignment, or neither. Thread-safe; its private methods run in its
+ * {@link Turns}. Each request brings its caller's services, so the current rights apply.
  *
- * <p>Positions are committed automatically only when the client has shown that it has the records: by asking for more, by changing what it
- * reads, or by deleting the instance. Never by a timer.
+ * <p>Positions are committed automatically only when the client has shown that it has the records: by asking for more,
+ * by changing what it reads, or by deleting the instance. Never by a timer.
  */
 final class ConsumerInstance {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerInstance.class);
     private static final CompletionStage<Void> DONE = CompletableFuture.allOf();
 
-    /** A request for records. It ends without any when a later one has come, since its client has most likely given up on it. */
+    /**
+     * A request for records. It ends empty when a later one arrives, since its client has most likely given up on it.
+     */
     private record Poll(long number, TopicCalls topics, long deadlineMillis, int bytesMax) {}
 
     private final HttpContext context;
@@ -56,9 +58,11 @@ final class ConsumerInstance {
     private final HeldRecords.Share share;
     private final AtomicLong polls = new AtomicLong();
     private final ConsumerPositions positions = new ConsumerPositions();
-    /** Of the topics of chosen partitions, by name. */
+    /** The ids of the manually assigned topics, by name. */
     private final Map<String, String> topicIds = new HashMap<>();
-    /** Of the same topics, as far as they exist. A chosen partition that does not exist is read once it does. */
+    /**
+     * The partition counts of those topics that exist. An assigned partition that does not exist is read once it does.
+     */
     private final Map<String, Integer> partitionCounts = new HashMap<>();
 
     private @Nullable Subscription subscription;
@@ -100,7 +104,7 @@ final class ConsumerInstance {
         });
     }
 
-    /** Also gives up chosen partitions. */
+    /** Also drops a manual assignment. */
     CompletionStage<Void> unsubscribe(TopicCalls topics) {
         polls.incrementAndGet();
         return turn(() -> commitAutomatically(topics).thenCompose(committed -> {
@@ -138,7 +142,7 @@ final class ConsumerInstance {
         });
     }
 
-    /** @param partitions none: all that it has */
+    /** @param partitions empty for all assigned partitions */
     CompletionStage<Void> seek(TopicCalls topics, List<TopicPartition> partitions, Function<Bounds, Long> place) {
         return turn(() -> {
             positions.checkAssigned(partitions);
@@ -147,10 +151,10 @@ final class ConsumerInstance {
         });
     }
 
-    /** @param wanted empty: behind all that was given */
+    /** @param wanted empty to commit all delivered records */
     CompletionStage<Void> commit(TopicCalls topics, Optional<Commit> wanted) {
         return turn(() -> {
-            // Such a member's start is not committed, so a position that has not moved counts too.
+            // Without auto-commit the start offsets are not committed, so unmoved positions count too.
             boolean withUnmoved = membership != null && !options.commitsItself();
             return commitNow(
                     topics,
@@ -192,7 +196,8 @@ final class ConsumerInstance {
                         : prepare(poll.topics()).thenCompose(ready -> fetch(poll)))
                 .thenComposeAsync(
                         records -> {
-                            // Records that were too few are given by a round that begins after the deadline.
+                            // With fetch.min.bytes, too few records are returned only by a round that starts after
+                            // the deadline.
                             boolean isLate = options.pollBytesMin() > 0
                                     ? isLastRound
                                     : SteadyTime.millis() >= poll.deadlineMillis();
@@ -220,7 +225,10 @@ final class ConsumerInstance {
                 });
     }
 
-    /** One that has ended is begun anew, with this request's credentials. The client hears of reasons that will not pass. */
+    /**
+     * Drops an ended membership, so that this request rejoins with its own credentials. Permanent errors are thrown to
+     * the client.
+     */
     private CompletionStage<Void> checkMembership() {
         if (membership == null) return DONE;
         membership.polled();
@@ -289,7 +297,10 @@ final class ConsumerInstance {
         return Maps.filterKeys(positions.known(), this::exists);
     }
 
-    /** A member that starts at an end of the log is told its positions by the group. */
+    /**
+     * Finds the missing positions. A group member that resets to earliest or latest gets them with its assignment
+     * instead.
+     */
     private CompletionStage<Void> findPositions(TopicCalls topics) {
         if ((subscription != null && options.reset().isAnEnd())
                 || withoutPosition().isEmpty()) return DONE;
@@ -350,7 +361,7 @@ final class ConsumerInstance {
                 .thenCompose(taken -> taken);
     }
 
-    /** A partition that cannot be read is told of only when the others have nothing. */
+    /** Reports a partition's error only if the other partitions have no records. */
     private CompletionStage<Handout> take(Poll poll, List<PartitionRecords> answers, List<HttpError> errors) {
         if (errors.isEmpty() && isTooLittle(poll, answers)) return pause();
         HeldRecords.Taken held = share.take(answers);
@@ -391,7 +402,7 @@ final class ConsumerInstance {
         return context.after(settings.retryAfter()).thenApply(later -> Handout.none());
     }
 
-    /** As in Kafka's consumer its failure is logged, and the next one makes up for it. */
+    /** As in Kafka's consumer, a failed auto-commit is only logged; the next one makes up for it. */
     private CompletionStage<Void> commitAutomatically(TopicCalls topics) {
         if (!options.commitsItself() || positions.uncommitted().isEmpty()) return DONE;
         return DONE.thenCompose(now -> commitNow(topics, () -> Commit.of(positions.uncommitted())))
@@ -407,7 +418,7 @@ final class ConsumerInstance {
                 });
     }
 
-    /** Who is no member commits by the names of topics, so it looks first whether they are still those that it has read. */
+    /** A consumer outside the group commits by topic name, so it first checks that the topics were not recreated. */
     private CompletionStage<Void> commitNow(TopicCalls topics, Supplier<Commit> wanted) {
         if (membership != null) return membership.commit(wanted.get());
         return rewindReplaced(topics).thenApply(checked -> wanted.get()).thenCompose(commit -> new GroupOffsets(

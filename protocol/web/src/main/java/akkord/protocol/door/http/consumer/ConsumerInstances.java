@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The instances of this node. Each is its maker's: to anybody else it does not exist. Any thread. */
+/** This node's consumer instances. Each is visible only to the principal that created it. Thread-safe. */
 final class ConsumerInstances {
 
-    /** How often within the idle timeout the instances are looked at. */
+    /** The number of idle checks within one idle timeout. */
     private static final int SWEEPS = 10;
 
     record Key(String principal, String group, String name) {}

@@ -62,7 +62,7 @@ final class ConsumerMessages {
 
     private static final int PARTITIONS_MAX = 10_000;
 
-    /** For a partition that is in both, the time counts. */
+    /** For a partition in both maps, the timestamp wins. */
     record Seek(Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> timestampsMillis) {}
 
     /**
@@ -89,7 +89,7 @@ final class ConsumerMessages {
                 .toList();
     }
 
-    /** They need not exist, so nothing else bounds them. */
+    /** Limits the assignment's size, since its partitions need not exist. */
     static List<TopicPartition> readAssignments(JsonNode json) {
         List<TopicPartition> partitions = readPartitions(json);
         long chars = partitions.stream()
@@ -136,7 +136,7 @@ final class ConsumerMessages {
         }
     }
 
-    /** The next offsets to read are one above those that the REST Proxy's clients name. Empty: the body names nothing. */
+    /** The REST Proxy's clients send the last processed offset, so this adds one. Empty if the body is empty. */
     static Optional<Commit> readCommit(JsonNode json) {
         if (json.isEmpty()) return Optional.empty();
         Commit commit = new Commit(new HashMap<>(), new HashMap<>());

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** What a client says of an instance as it makes it. */
+/** The options with which a client creates an instance. */
 record ConsumerOptions(
         String group,
         String name,

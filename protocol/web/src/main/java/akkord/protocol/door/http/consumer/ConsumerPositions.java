@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The partitions of an instance, the next offset to give of each, and what is committed of that. No I/O. */
+/** An instance's partitions, with the next offset to deliver and the committed offset of each. No I/O. */
 final class ConsumerPositions {
 
-    /** Who was read last comes last, so that a busy partition does not keep the others waiting. */
+    /** The most recently read partition comes last, so that a busy one does not starve the others. */
     private final Set<TopicPartition> assigned = new LinkedHashSet<>();
 
     private final Map<TopicPartition, Long> next = new HashMap<>();
@@ -71,18 +71,18 @@ final class ConsumerPositions {
         next.putAll(offsets);
     }
 
-    /** For another topic of the same name, of which nothing is read or committed. */
+    /** Restarts the partition at offset 0, after its topic was recreated. */
     void rewind(TopicPartition partition) {
         seek(Map.of(partition, 0L));
         committed.remove(partition);
     }
 
-    /** Whether nothing is given, or on its way, that is not committed. */
+    /** Whether all records that are delivered or being sent are committed. */
     boolean isAllCommitted() {
         return committed.entrySet().containsAll(next.entrySet());
     }
 
-    /** Behind what was given, and before an answer that is still on its way. */
+    /** The positions after the delivered records, not counting a response that is still being sent. */
     Map<TopicPartition, Long> delivered() {
         Map<TopicPartition, Long> all = new HashMap<>(next);
         all.putAll(latest.unsent());
@@ -101,7 +101,10 @@ final class ConsumerPositions {
         committed.keySet().retainAll(assigned);
     }
 
-    /** As much of a fetch from the {@link #known} positions as fits, and one record at least. The positions move behind just that. */
+    /**
+     * Takes as much of a fetch from the {@link #known} positions as fits, at least one record, and advances the
+     * positions past it.
+     */
     Handout take(List<PartitionRecords> fetched, long bytesMax) {
         List<PartitionRecords> taken = new ArrayList<>();
         long left = bytesMax;
@@ -125,7 +128,7 @@ final class ConsumerPositions {
         return latest;
     }
 
-    /** What was taken last is to be given again, unless a connection has taken all of it. */
+    /** Rewinds to the start of the last response, unless the connection has taken all of it. */
     void takeBackUnsent() {
         next.putAll(latest.takeBack());
     }

@@ -27,7 +27,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** All that is below {@code /consumers}. */
+/** The routes below {@code /consumers}. */
 public final class ConsumerRoutes {
 
     private static final String INSTANCE = "/consumers/{group}/instances/{instance}";
@@ -45,7 +45,7 @@ public final class ConsumerRoutes {
     private final ConsumerInstances instances;
     private final Function<String, Predicate<String>> patterns;
 
-    /** @param patterns the names that match an expression, by the rules that groups have for those */
+    /** @param patterns compiles a topic pattern, by the same rules as for groups */
     public ConsumerRoutes(HttpContext context, HeldRecords held, Function<String, Predicate<String>> patterns) {
         this.url = new BaseUrl(
                 context.url(), !context.config().getString("advertised-url").isEmpty(), context.host());
@@ -54,7 +54,9 @@ public final class ConsumerRoutes {
         this.patterns = patterns;
     }
 
-    /** For a node that stops. Completes when its consumers have left their groups, which then wait for no session to end. */
+    /**
+     * For shutdown. Completes when the consumers have left their groups, which then need not wait for session timeouts.
+     */
     public CompletionStage<Void> close() {
         return instances.close();
     }
@@ -141,7 +143,7 @@ public final class ConsumerRoutes {
                 changed -> changed.thenApply(done -> HttpResponse.create().withStatus(204))));
     }
 
-    /** The group is asked first, so that nobody without a right to it takes up an instance. */
+    /** Reads the group first, so that a caller without rights on it cannot occupy an instance. */
     private CompletionStage<HttpResponse> create(HttpCall call) {
         ConsumerOptions options = ConsumerOptions.parse(call.path("group"), call.json(), settings);
         return new GroupOffsets(call.services(), options.group())

@@ -27,19 +27,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An instance as a member of its group, from one join to its end. It sets the instance's partitions, and is used in its turns.
+ * An instance's membership in its group, from one join to its end. Sets the instance's partitions, and is used only in
+ * the instance's turns.
  *
- * <p>When the group rebalances while records are given out and not committed, the partitions are kept until the client commits or
- * asks for more, or the group waits no longer. So a client that keeps asking shares no record with another.
+ * <p>If the group rebalances while delivered records are uncommitted, the partitions are kept until the client commits
+ * or polls, or the group stops waiting. So a client that keeps polling shares no record with another.
  */
 final class GroupMembership {
 
-    /** A commit is awaited in its turn, so there is at most one, beside the join and a release. */
+    /** The request queue's size. Commits are awaited, so at most one is queued, besides the join and a release. */
     private static final int SAID_MAX = 8;
 
     private final Set<String> topics;
     private final ConsumerPositions positions;
-    /** Otherwise the instance looks up the committed offsets and applies its own reset. */
+    /**
+     * Whether assignments carry the positions. Otherwise the instance looks up the committed offsets and applies its
+     * own reset.
+     */
     private final boolean setsPositions;
 
     private final BoundedSourceQueue<ConsumeRequest> said;
@@ -96,7 +100,7 @@ final class GroupMembership {
         return topics;
     }
 
-    /** Why it is a member no more. */
+    /** Why the membership has ended; empty while it lasts. */
     Optional<HttpError> end() {
         return end.isDone() ? Optional.of(end.join()) : Optional.empty();
     }
@@ -126,7 +130,7 @@ final class GroupMembership {
         });
     }
 
-    /** The client asks for more records, so it has committed what it means to. */
+    /** Called when the client polls again, which implies that it has committed all that it intends to. */
     void polled() {
         releaseIfRevoked();
         hasLostPositions = false;
@@ -168,7 +172,7 @@ final class GroupMembership {
         say(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
     }
 
-    /** A stream that takes nothing any more is about to end, and will say why. */
+    /** Ignores a rejected offer: the stream is then about to end and will report why. */
     private void say(ConsumeRequest.Builder request) {
         said.offer(request.build());
     }

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The offsets of a group as one sees and sets them who is no member of it. */
+/** Reads and commits a group's offsets without being a member. */
 record GroupOffsets(CallerServices services, String group) {
 
-    /** None of a group that does not exist. */
+    /** The committed offsets; empty if the group does not exist. */
     CompletionStage<Map<TopicPartition, GroupOffset>> committed() {
         DescribeGroupRequest request =
                 DescribeGroupRequest.newBuilder().setName(group).build();

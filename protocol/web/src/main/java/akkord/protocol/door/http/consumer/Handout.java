@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /**
- * The records of one answer, as a JSON array in pieces. They count as given only when the connection has taken the last piece; until
- * then the instance can take them back. So none is lost to a client that hangs up while it waits, or in the middle of a long answer.
- * Any thread.
+ * The records of one response, as a JSON array in pieces. They count as delivered only when the connection has taken
+ * the last piece; until then the instance can take them back. So no record is lost if a client disconnects while it
+ * waits or during a long response. Thread-safe.
  */
 final class Handout {
 
@@ -55,7 +55,7 @@ final class Handout {
         return isEmpty;
     }
 
-    /** Completes when it holds no records any more. It drops them when the time is over. */
+    /** Completes when the records are sent or dropped. Drops them after {@code time}. */
     CompletionStage<Void> overWithin(Duration time) {
         return over.copy().orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).whenComplete((sent, late) -> drop());
     }
@@ -65,7 +65,7 @@ final class Handout {
         return Map.copyOf(unsent);
     }
 
-    /** As {@link #unsent}, which is then never sent. */
+    /** Drops the records and returns {@link #unsent}. */
     synchronized Map<TopicPartition, Long> takeBack() {
         drop();
         Map<TopicPartition, Long> firsts = unsent();

@@ -48,7 +48,7 @@ record OffsetReset(Kind kind, Duration back) {
         }
     }
 
-    /** Whether a member can leave it to its stream, which knows only the two ends of a log. */
+    /** Whether this is earliest or latest, the only resets that a member's stream can apply itself. */
     boolean isAnEnd() {
         return kind == Kind.EARLIEST || kind == Kind.LATEST;
     }

@@ -49,7 +49,7 @@ public final class BinaryMode {
 
     public static HttpResponse response(CloudEvent event) {
         List<HttpHeader> headers = new ArrayList<>();
-        // its author chose the type, which may be that of a page
+        // Served as a download, because the producer chose the content type, which may be HTML.
         headers.add(RawHeader.create("Content-Disposition", "attachment"));
         event.attributes().forEach((name, value) -> {
             // by way of UTF-8, since the escaper refuses half of a surrogate pair

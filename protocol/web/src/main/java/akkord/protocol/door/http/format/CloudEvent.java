@@ -65,7 +65,10 @@ public record CloudEvent(
         if (time != null) checkTime(time.toString());
     }
 
-    /** The event that a record is, in either mode. Any other record is the data of an event of the type {@code akkord.record}. */
+    /**
+     * Parses a record as an event in either mode. Any other record becomes the data of an event of the type {@code
+     * akkord.record}.
+     */
     public static CloudEvent of(TopicPartition partition, FetchedRecord record) {
         Map<String, Object> attributes = new LinkedHashMap<>();
         for (Header header : record.getHeadersList()) {

@@ -8,7 +8,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 
-/** Which bytes a key in the format {@code json} is stored as. They decide its partition, and which keys compaction takes for one. */
+/**
+ * How a key in the format {@code json} is stored. Its bytes decide its partition, and which keys compaction treats as
+ * equal.
+ */
 public enum JsonKeys {
     /** As written but for white space. */
     AS_WRITTEN,

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How keys and values stand in JSON. */
+/** How keys and values are represented in JSON. */
 public enum RecordFormat {
     /** As strings in base64. */
     BINARY,
-    /** As themselves. */
+    /** As embedded JSON. */
     JSON,
     /** As strings. */
     TEXT,
@@ -75,7 +75,7 @@ public enum RecordFormat {
         out.writeNumberField("offset", record.getOffset());
     }
 
-    /** The fields that it does not give, and that its strict clients would refuse. */
+    /** Timestamp and headers, which the REST Proxy omits and its strict clients would refuse. */
     public static void writeDetails(JsonGenerator out, FetchedRecord record) throws IOException {
         out.writeNumberField("timestamp", record.getTimestampMs());
         out.writeArrayFieldStart("headers");
@@ -92,7 +92,7 @@ public enum RecordFormat {
         return this == CLOUDEVENTS ? TEXT : this;
     }
 
-    /** Bytes that do not fit the format are neither dropped nor left in the way of those behind them. */
+    /** Writes bytes that do not fit the format as base64, so that they are not lost and do not block later records. */
     private void write(JsonGenerator out, String field, @Nullable ByteString bytes) throws IOException {
         out.writeFieldName(field);
         Optional<String> json = this == JSON && bytes != null ? RawJson.of(bytes) : Optional.empty();

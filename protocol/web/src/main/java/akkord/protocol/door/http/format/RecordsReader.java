@@ -39,7 +39,7 @@ public final class RecordsReader {
         this.elementsMax = elementsMax;
     }
 
-    /** Of {@code {"records": [...]}}. Other fields beside it, such as those of schemas, mean nothing in these formats. */
+    /** Parses {@code {"records": [...]}}. Ignores other fields, such as those for schemas. */
     public List<PostedRecord> records(RecordFormat format) {
         return Json.read(body, in -> {
             expect(in, JsonToken.START_OBJECT, "an object with \"records\"");
@@ -54,12 +54,12 @@ public final class RecordsReader {
         });
     }
 
-    /** Of one CloudEvent in the structured mode. */
+    /** Parses one CloudEvent in the structured mode. */
     public List<PostedRecord> event() {
         return List.of(PostedRecord.anywhere(CloudEvent.structuredRecord(UnsafeByteOperations.unsafeWrap(body))));
     }
 
-    /** Of an array of CloudEvents, which may be empty. */
+    /** Parses an array of CloudEvents, which may be empty. */
     public List<PostedRecord> events() {
         return Json.read(body, in -> {
             expect(in, JsonToken.START_ARRAY, "an array of events");

@@ -16,7 +16,9 @@ public final class RestV2 {
 
     private RestV2() {}
 
-    /** As the REST Proxy takes one: also in a string, and with a fraction of zero. Empty if it is none, or out of range. */
+    /**
+     * Parses like the REST Proxy: also from a string, and with a fraction of zero. Empty if malformed or out of range.
+     */
     public static OptionalLong wholeNumber(String text, long min, long max) {
         Long number = Longs.tryParse(text);
         if (number == null) number = Longs.tryParse(text.strip().replaceFirst("\\.0++$", ""));

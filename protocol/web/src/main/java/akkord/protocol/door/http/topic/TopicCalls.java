@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** What routes ask about topics and their logs, in the name of their caller. No method throws: its stage fails. */
+/** Topic and log lookups for the routes, with the caller's rights. No method throws; its stage fails instead. */
 public record TopicCalls(CallerServices services) {
 
     public static final Start EARLIEST =
@@ -55,7 +55,7 @@ public record TopicCalls(CallerServices services) {
         return new TopicPartition(records.getTopic(), records.getPartition());
     }
 
-    /** Whether a reader gets past this by waiting, or by looking at the topic and its bounds again. */
+    /** Whether a reader recovers from this error by waiting, or by refreshing the topic and its bounds. */
     public static boolean isRecoverable(HttpError error) {
         return error.isRetriable() || error.status() == 404 || error.status() == 416;
     }
@@ -129,7 +129,7 @@ public record TopicCalls(CallerServices services) {
         return new HttpError(503, partition + " has no leader that answers now; try again");
     }
 
-    /** Of those whose leaders answer now. */
+    /** The log bounds of the partitions whose leaders respond. */
     public CompletionStage<Map<TopicPartition, Bounds>> bounds(Collection<TopicPartition> partitions) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
         for (TopicPartition partition : partitions) request.addPartitions(from(partition, LATEST));
@@ -159,8 +159,8 @@ public record TopicCalls(CallerServices services) {
     }
 
     /**
-     * The bounds of the logs that surely do not have these positions. A fetch that fails gives one reason for all of its
-     * partitions, and a new leader's high watermark may lag, so each suspect is asked for by itself.
+     * The bounds of the logs for which these positions are out of range. Checks each suspect separately, because a
+     * failed fetch reports one error for all partitions and a new leader's high watermark may lag.
      */
     public CompletionStage<Map<TopicPartition, Bounds>> outOfRange(Map<TopicPartition, Long> positions) {
         return bounds(positions.keySet()).thenCompose(all -> {

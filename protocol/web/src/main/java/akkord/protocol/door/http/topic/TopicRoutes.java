@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Topics, partitions and brokers as the REST Proxy tells of them, and single records as CloudEvents. */
+/** The REST Proxy's routes for topics, partitions and brokers, and single records as CloudEvents. */
 public final class TopicRoutes {
 
     private static final Schema PARTITION = Schema.OBJECT
@@ -77,7 +77,7 @@ public final class TopicRoutes {
                         .to(TopicRoutes::event));
     }
 
-    /** The one that the path names. */
+    /** The partition that the request's path names. */
     public static TopicPartition partition(HttpCall call) {
         return new TopicPartition(
                 call.path("topic"), (int) HttpCall.number("the partition", call.path("partition"), Integer.MAX_VALUE));

@@ -1,4 +1,4 @@
-/** The routes that tell of topics, partitions and brokers, and what the other routes ask about them. */
+/** The routes that describe topics, partitions and brokers, and the topic lookups that other routes use. */
 @NullMarked
 package akkord.protocol.door.http.topic;
 
