@@ -31,7 +31,7 @@ public final class ConsumeCall implements Consumer {
         return Source.fromMaterializer((materializer, attributes) -> {
                     ActorRef<MemberMessage> member = system.systemActorOf(
                             ConsumeMember.create(context), "consume-" + UUID.randomUUID(), Props.empty());
-                    in.mapAsync(1, request -> said(member, request))
+                    in.mapAsync(1, request -> deliver(member, request))
                             .runWith(
                                     Sink.onComplete(done -> member.tell(MemberMessage.StreamEnd.REQUESTS_ENDED)),
                                     materializer);
@@ -43,7 +43,7 @@ public final class ConsumeCall implements Consumer {
                 .mapMaterializedValue(ignored -> NotUsed.getInstance());
     }
 
-    private static CompletionStage<Done> said(ActorRef<MemberMessage> member, ConsumeRequest request) {
+    private static CompletionStage<Done> deliver(ActorRef<MemberMessage> member, ConsumeRequest request) {
         CompletableFuture<Done> done = new CompletableFuture<>();
         member.tell(new MemberMessage.ClientRequest(request, done));
         return done;

@@ -102,14 +102,14 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         return flushed();
     }
 
-    private Behavior<MemberMessage> onRequest(ClientRequest said) {
-        boolean joins = phase == Phase.NEW && said.request().hasJoin();
-        if (joins && said.request().getJoin().getDelivery() == Delivery.DELIVERY_QUEUE)
-            return QueueMember.create(getContext(), timers, context, answers, said);
-        taken = said.taken();
-        switch (said.request().getSayCase()) {
-            case JOIN -> begin(said.request().getJoin());
-            case COMMIT -> commit(said.request().getCommit());
+    private Behavior<MemberMessage> onRequest(ClientRequest message) {
+        boolean joins = phase == Phase.NEW && message.request().hasJoin();
+        if (joins && message.request().getJoin().getDelivery() == Delivery.DELIVERY_QUEUE)
+            return QueueMember.create(getContext(), timers, context, answers, message);
+        taken = message.taken();
+        switch (message.request().getSayCase()) {
+            case JOIN -> begin(message.request().getJoin());
+            case COMMIT -> commit(message.request().getCommit());
             case RELEASED -> released();
             case ACKNOWLEDGE ->
                 end(new Refusal(ErrorCode.INVALID_REQUEST, "only a queue's members acknowledge records: commit them"));
@@ -148,11 +148,11 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     }
 
     private Membership mine() {
-        return Objects.requireNonNull(membership, "who has joined is somebody");
+        return Objects.requireNonNull(membership, "the member has not joined");
     }
 
     private GroupReading reading() {
-        return Objects.requireNonNull(reading, "who has joined reads");
+        return Objects.requireNonNull(reading, "the member has not joined");
     }
 
     private MetadataImage image() {
@@ -340,7 +340,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
                     loseAll();
                 }
                 case REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION -> loseAll();
-                default -> getContext().getLog().debug("a member over gRPC was not heard: {}", why.message());
+                default -> getContext().getLog().debug("the heartbeat of a gRPC member failed: {}", why.message());
             }
         });
     }

@@ -64,11 +64,11 @@ final class QueueFetch {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setMaxWaitMs((int) atMost.toMillis());
         partitions.forEach(each -> request.addPartitions(of(
                 each.name,
-                at(Objects.requireNonNull(each.readable, "who waits knows for what")
+                at(Objects.requireNonNull(each.readable, "the readable range is unknown")
                         .end()))));
         return ask(request).thenApply(response -> {
             if (response.getPartitionsList().stream().anyMatch(PartitionRecords::hasError))
-                throw new CompletionException(new IllegalStateException("some cannot be read"));
+                throw new CompletionException(new IllegalStateException("a partition cannot be read"));
             return bounds(response);
         });
     }

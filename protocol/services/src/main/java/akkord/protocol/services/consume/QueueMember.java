@@ -106,10 +106,10 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         return flushed();
     }
 
-    private Behavior<MemberMessage> onRequest(ClientRequest said) {
-        taken = said.taken();
-        switch (said.request().getSayCase()) {
-            case ACKNOWLEDGE -> acknowledge(said.request().getAcknowledge());
+    private Behavior<MemberMessage> onRequest(ClientRequest message) {
+        taken = message.taken();
+        switch (message.request().getSayCase()) {
+            case ACKNOWLEDGE -> acknowledge(message.request().getAcknowledge());
             case JOIN -> end(new Refusal(ErrorCode.INVALID_REQUEST, "a stream joins once"));
             case COMMIT, RELEASED ->
                 end(new Refusal(
@@ -127,9 +127,9 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         if (now != null) now.complete(Done.getInstance());
     }
 
-    private void acknowledge(AcknowledgeRecords said) {
+    private void acknowledge(AcknowledgeRecords message) {
         acknowledging
-                .acknowledge(said, here)
+                .acknowledge(message, here)
                 .whenCompleteAsync(
                         (refusal, failure) -> {
                             Optional<Refusal> why =
@@ -146,7 +146,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
 
     /** @param seen null: no coordinator has answered */
     private void onBeat(@Nullable ConsumerHeartbeatSeen seen) {
-        Refusal why = membership.heard(seen);
+        Refusal why = membership.onHeartbeat(seen);
         if (why != null) {
             end(why);
             return;

@@ -67,10 +67,10 @@ final class QueueMembership {
 
     CompletionStage<ConsumerHeartbeatSeen> beat() {
         hasBeaten = true;
-        return say(epoch, isJoined() ? null : topics);
+        return sendHeartbeat(epoch, isJoined() ? null : topics);
     }
 
-    private CompletionStage<ConsumerHeartbeatSeen> say(int memberEpoch, @Nullable List<String> wanted) {
+    private CompletionStage<ConsumerHeartbeatSeen> sendHeartbeat(int memberEpoch, @Nullable List<String> wanted) {
         ShareHeartbeat beat = new ShareHeartbeat(memberId, memberEpoch, null, CLIENT, "/" + CLIENT, wanted);
         return groups.ask(group, replyTo -> new GroupCommand.ShareHeartbeat(beat, replyTo));
     }
@@ -82,15 +82,15 @@ final class QueueMembership {
      * @return the error that ends the membership, or null
      */
     @Nullable
-    Refusal heard(@Nullable ConsumerHeartbeatSeen seen) {
+    Refusal onHeartbeat(@Nullable ConsumerHeartbeatSeen seen) {
         beatAfter = retryAfter;
         if (seen == null) return null;
         Refusal why = seen.why();
         if (why != null) return refused(why);
         epoch = seen.memberEpoch();
         beatAfter = Duration.ofMillis(Math.max(1, seen.heartbeatIntervalMillis()));
-        List<TopicIdPartitions> told = seen.assignment();
-        if (told != null) assigned = told;
+        List<TopicIdPartitions> assignment = seen.assignment();
+        if (assignment != null) assigned = assignment;
         return null;
     }
 
@@ -107,6 +107,6 @@ final class QueueMembership {
 
     /** Leaves the group, even if the response to the join has not arrived yet. */
     void leave() {
-        if (hasBeaten) say(ShareHeartbeat.LEAVES, null);
+        if (hasBeaten) sendHeartbeat(ShareHeartbeat.LEAVES, null);
     }
 }

@@ -33,7 +33,7 @@ final class QueuePartition {
     ReadableLog readable;
 
     /** The number of consecutive acquire requests that returned nothing. */
-    int inVain;
+    int emptyTries;
 
     /** Whether a fetch is waiting for new records. */
     boolean polled;
@@ -56,7 +56,7 @@ final class QueuePartition {
      */
     void read(PartitionRecords records, ReadableLog now) {
         readable = now;
-        inVain = 0;
+        emptyTries = 0;
         int count = records.getRecordsCount();
         if (count > 0) recordBytes = 1 + records.getSerializedSize() / count;
     }

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class QueueReading {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReading.class);
-    private static final long NOT_SAID = -1;
+    private static final long NO_OFFSET = -1;
 
     private final MetadataCache metadata;
     private final String group;
@@ -75,7 +75,7 @@ final class QueueReading {
             String memberId,
             Executor here,
             Consumer<Batch> onDelivered,
-            Consumer<Runnable> inAMoment) {
+            Consumer<Runnable> afterBackoff) {
         this.metadata = context.metadata();
         this.group = join.getGroup();
         this.memberId = memberId;
@@ -84,7 +84,7 @@ final class QueueReading {
         this.keepers = new QueueKeepers(context, join, memberId, fetch);
         this.here = here;
         this.onDelivered = onDelivered;
-        this.waits = new QueueWaits(context, fetch, here, inAMoment, ready::add);
+        this.waits = new QueueWaits(context, fetch, here, afterBackoff, ready::add);
     }
 
     /** @return whether the assignment changed */
@@ -124,7 +124,7 @@ final class QueueReading {
             message.addPartitions(Position.newBuilder()
                     .setTopic(each.name.topic())
                     .setPartition(each.name.partition())
-                    .setOffset(NOT_SAID));
+                    .setOffset(NO_OFFSET));
         return message.build();
     }
 

@@ -33,7 +33,7 @@ final class QueueWaits {
     private final MetadataCache metadata;
     private final QueueFetch fetch;
     private final Executor here;
-    private final Consumer<Runnable> inAMoment;
+    private final Consumer<Runnable> afterBackoff;
     private final Consumer<QueuePartition> ready;
     private final Duration atMost;
     private final Duration moment;
@@ -45,13 +45,13 @@ final class QueueWaits {
             ConsumeContext context,
             QueueFetch fetch,
             Executor here,
-            Consumer<Runnable> inAMoment,
+            Consumer<Runnable> afterBackoff,
             Consumer<QueuePartition> ready) {
         this.shares = context.shares();
         this.metadata = context.metadata();
         this.fetch = fetch;
         this.here = here;
-        this.inAMoment = inAMoment;
+        this.afterBackoff = afterBackoff;
         this.ready = ready;
         this.atMost = context.settings().queueWaitMax();
         this.moment = context.settings().retryAfter();
@@ -62,8 +62,8 @@ final class QueueWaits {
         if (partition.turn == Turn.GONE) return;
         // Back off if a failed wait cleared the range, or after many empty tries (other members are faster, or the
         // leader is unknown).
-        if (partition.readable == null || ++partition.inVain > FetchWait.IN_VAIN_MAX) {
-            partition.inVain = 0;
+        if (partition.readable == null || ++partition.emptyTries > FetchWait.IN_VAIN_MAX) {
+            partition.emptyTries = 0;
             rest(partition);
             return;
         }
@@ -75,7 +75,7 @@ final class QueueWaits {
     void rest(QueuePartition partition) {
         if (partition.turn == Turn.GONE) return;
         partition.turn = Turn.RESTING;
-        if (resting.isEmpty()) inAMoment.accept(this::rested);
+        if (resting.isEmpty()) afterBackoff.accept(this::rested);
         resting.add(partition);
     }
 
@@ -115,7 +115,7 @@ final class QueueWaits {
     private void await(QueuePartition partition) {
         partition.awaited = true;
         long began = System.nanoTime();
-        ReadableLog readable = Objects.requireNonNull(partition.readable, "an idle one has been asked");
+        ReadableLog readable = Objects.requireNonNull(partition.readable, "an idle partition has a readable range");
         shares.awaitAvailable(partition.key, readable, atMost)
                 .whenCompleteAsync(
                         (available, failure) -> {

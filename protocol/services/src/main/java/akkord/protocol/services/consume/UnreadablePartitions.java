@@ -14,7 +14,7 @@ import java.util.Set;
 final class UnreadablePartitions {
 
     /** Failures before an unavailable leader is reported; a new one is usually elected soon. */
-    private static final int TRIES_IN_SILENCE = 10;
+    private static final int TRIES_BEFORE_REPORT = 10;
 
     private static final int UNAVAILABLE = 14;
 
@@ -28,7 +28,7 @@ final class UnreadablePartitions {
      */
     boolean tell(TopicPartition partition, Failure why) {
         int count = tries.merge(partition, 1, Integer::sum);
-        return (why.getCode() != UNAVAILABLE || count >= TRIES_IN_SILENCE) && reported.add(partition);
+        return (why.getCode() != UNAVAILABLE || count >= TRIES_BEFORE_REPORT) && reported.add(partition);
     }
 
     void isReadable(TopicPartition partition) {

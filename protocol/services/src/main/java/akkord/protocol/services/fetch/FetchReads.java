@@ -71,7 +71,7 @@ final class FetchReads {
 
     private CompletionStage<StartPositions> start(FetchRequest request, long untilNanos) {
         return CompletableFuture.supplyAsync(
-                        () -> System.nanoTime() - untilNanos < 0 && reader.isToKnowMore(request)
+                        () -> System.nanoTime() - untilNanos < 0 && reader.awaitsCommittedEnd(request)
                                 ? Optional.<StartPositions>empty()
                                 : Optional.of(started(request)),
                         files)

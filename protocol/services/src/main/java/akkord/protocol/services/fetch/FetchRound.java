@@ -45,7 +45,7 @@ record FetchRound(List<PartitionRead> reads) {
     }
 
     /** The positions at which a stream continues, without refused partitions and those at their end. */
-    List<FetchPosition> goOn() {
+    List<FetchPosition> nextPositions() {
         return reads.stream()
                 .filter(read -> read.refusal() == null && !read.next().isAtEnd())
                 .map(read -> read.next().answered())

@@ -101,13 +101,13 @@ final class FetchStreamCall {
             all.addAll(refused);
             Refusal refusal = round.refusalOfAll();
             if (refusal != null) throw new RefusedException(refusal);
-            List<FetchPosition> goOn = new ArrayList<>(round.goOn());
+            List<FetchPosition> nextPositions = new ArrayList<>(round.nextPositions());
             // Each partition gets its turn to be the first, whose batches fill the answer.
-            if (goOn.size() > 1) Collections.rotate(goOn, -1);
+            if (nextPositions.size() > 1) Collections.rotate(nextPositions, -1);
             FetchResponse response = new FetchRound(all).response();
             round.countAsSent();
             share.keep(response);
-            return Pair.create(goOn, response);
+            return Pair.create(nextPositions, response);
         }
 
         private CompletionStage<Optional<Pair<List<FetchPosition>, FetchResponse>>> over() {

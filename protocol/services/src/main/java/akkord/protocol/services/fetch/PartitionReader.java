@@ -45,7 +45,7 @@ final class PartitionReader {
     }
 
     /** Whether an end is asked for of a partition whose leader is new or unconfirmed, and may not know that end yet. */
-    boolean isToKnowMore(FetchRequest request) {
+    boolean awaitsCommittedEnd(FetchRequest request) {
         return request.getPartitionsList().stream()
                 .filter(fetch -> request.getUntilEnd() || fetch.getStart().hasLatest())
                 .map(fetch -> led.find(new TopicPartition(fetch.getTopic(), fetch.getPartition())))

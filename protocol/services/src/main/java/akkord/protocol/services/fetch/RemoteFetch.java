@@ -162,7 +162,7 @@ public final class RemoteFetch implements Fetch {
                             .recoverWithRetries(
                                     1,
                                     new PFBuilder<Throwable, Graph<SourceShape<FetchResponse>, NotUsed>>()
-                                            .matchAny(failure -> apart(part, failure))
+                                            .matchAny(failure -> retrySeparately(part, failure))
                                             .build()));
                 return all;
             }
@@ -173,7 +173,7 @@ public final class RemoteFetch implements Fetch {
      * Retries a failed call for each partition separately, since the failure has only one partition's error and the
      * member needs each one's.
      */
-    private Source<FetchResponse, NotUsed> apart(Part part, Throwable failure) {
+    private Source<FetchResponse, NotUsed> retrySeparately(Part part, Throwable failure) {
         boolean isOne = part.request().getPartitionsCount() == 1;
         if (isOne || why(GrpcStatuses.cause(failure)).code() == ErrorCode.LEADER_NOT_AVAILABLE)
             return Source.single(refused(part.request(), failure));

@@ -45,7 +45,7 @@ final class NumberedAppends {
     CompletableFuture<AppendResult> append(
             LocalPartition to, ByteBuffer batches, String transactionalId, long deadlineMillis) {
         return appendAll(to, batches, transactionalId, deadlineMillis)
-                .thenCompose(answer -> mayBeHalfThere(batches, answer)
+                .thenCompose(answer -> mayBePartlyWritten(batches, answer)
                         ? appendEach(to, batches, transactionalId, deadlineMillis)
                         : CompletableFuture.completedFuture(answer));
     }
@@ -54,7 +54,7 @@ final class NumberedAppends {
      * Whether a failed leader may have replicated only some of the batches, so that they are no longer accepted
      * together.
      */
-    private static boolean mayBeHalfThere(ByteBuffer batches, AppendResult answer) {
+    private static boolean mayBePartlyWritten(ByteBuffer batches, AppendResult answer) {
         return answer instanceof NotAppended not
                 && not.why().code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
                 && RecordBatch.sizeInBytes(batches, batches.position()) < batches.remaining();

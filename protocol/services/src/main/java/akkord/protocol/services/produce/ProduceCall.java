@@ -128,7 +128,7 @@ public final class ProduceCall {
                                 : null)
                 .toCompletableFuture();
         return producer.completeOnTimeout(null, ID_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(nobody -> null);
+                .exceptionally(failure -> null);
     }
 
     /**
@@ -173,8 +173,8 @@ public final class ProduceCall {
         return acks;
     }
 
-    private static Acks acks(akkord.protocol.grpc.v1.Acks said, int value) {
-        return switch (said) {
+    private static Acks acks(akkord.protocol.grpc.v1.Acks requested, int value) {
+        return switch (requested) {
             case ACKS_ALL -> Acks.ALL;
             case ACKS_LEADER -> Acks.LEADER;
             case ACKS_NONE -> Acks.NONE;
@@ -185,8 +185,8 @@ public final class ProduceCall {
     }
 
     /** Protobuf's uint32 comes as an int: what is above 2^31 would be negative. */
-    private static long timeoutMillis(int said) {
-        return said == 0 ? TIMEOUT_MILLIS_DEFAULT : Integer.toUnsignedLong(said);
+    private static long timeoutMillis(int requested) {
+        return requested == 0 ? TIMEOUT_MILLIS_DEFAULT : Integer.toUnsignedLong(requested);
     }
 
     private CompletionStage<ProduceResponse> append(

@@ -94,9 +94,9 @@ final class LocalQuery {
         boolean unconfirmed = search == null && !local.lease().confirms(view);
         LogReader log = view.log();
         long readable = request.getUncommitted() ? view.highWatermark() : view.lastStableOffset();
-        boolean isToKnowMore =
+        boolean awaitsCommittedEnd =
                 !view.knowsCommittedEnd() || (request.getBelowIsCommitted() && readable < request.getBelowOffset());
-        if (log == null || unconfirmed || isToKnowMore || !view.topicId().equals(topicId))
+        if (log == null || unconfirmed || awaitsCommittedEnd || !view.topicId().equals(topicId))
             throw new RefusedException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "it is not known yet what is committed of " + partition + "; retry");
@@ -104,7 +104,7 @@ final class LocalQuery {
         search = known;
         SearchStep step = new SearchStep(context.settings().answerBytes(), left);
         long until = System.nanoTime() + context.settings().tellEvery().toNanos();
-        known.next(log, readable, step, new Turn(until)::goesOn);
+        known.next(log, readable, step, new Turn(until)::shouldContinue);
         left -= step.hits().size();
         return answer(log, known, step);
     }
@@ -137,7 +137,7 @@ final class LocalQuery {
             this.untilNanos = untilNanos;
         }
 
-        boolean goesOn() {
+        boolean shouldContinue() {
             try {
                 spareTime.worked(System.nanoTime() - sinceNanos);
             } catch (InterruptedException stopping) {

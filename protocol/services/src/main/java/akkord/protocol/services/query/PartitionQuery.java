@@ -74,7 +74,7 @@ final class PartitionQuery {
                 .recoverWithRetries(
                         -1,
                         new PFBuilder<Throwable, Graph<SourceShape<QueryResponse>, NotUsed>>()
-                                .matchAny(query::afterwards)
+                                .matchAny(query::retryOrReport)
                                 .build());
     }
 
@@ -133,12 +133,12 @@ final class PartitionQuery {
         throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "the node that leads " + partition + " has stopped");
     }
 
-    private Source<QueryResponse, NotUsed> afterwards(Throwable failure) {
+    private Source<QueryResponse, NotUsed> retryOrReport(Throwable failure) {
         Failure why = context.failure().apply(failure);
         if (!isFailing) failingSinceNanos = System.nanoTime();
         isFailing = true;
-        boolean mayPass = why.getCode() == Status.Code.UNAVAILABLE.value();
-        if (mayPass && System.nanoTime() - failingSinceNanos < leaderWithin.toNanos())
+        boolean isRetriable = why.getCode() == Status.Code.UNAVAILABLE.value();
+        if (isRetriable && System.nanoTime() - failingSinceNanos < leaderWithin.toNanos())
             return attempt().initialDelay(context.settings().retryAfter());
         return Source.single(QueryResponse.newBuilder()
                 .addProgress(QueryProgress.newBuilder()

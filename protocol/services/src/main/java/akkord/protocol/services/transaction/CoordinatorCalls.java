@@ -33,22 +33,23 @@ final class CoordinatorCalls {
             String transactionalId,
             Function<R, @Nullable Refusal> why,
             Function<ActorRef<R>, TransactionCommand> command) {
-        return patiently(() -> coordinators.ask(transactionalId, command), why);
+        return withRetries(() -> coordinators.ask(transactionalId, command), why);
     }
 
     /** Retries any idempotent request on CONCURRENT_TRANSACTIONS, up to a deadline. */
-    <R> CompletionStage<R> patiently(Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why) {
-        return patiently(question, why, SteadyTime.millis() + settings.busyMax().toMillis());
+    <R> CompletionStage<R> withRetries(Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why) {
+        return withRetries(
+                question, why, SteadyTime.millis() + settings.busyMax().toMillis());
     }
 
-    private <R> CompletionStage<R> patiently(
+    private <R> CompletionStage<R> withRetries(
             Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why, long deadlineMillis) {
         return question.get().thenCompose(answer -> {
             Refusal refusal = why.apply(answer);
             if (refusal == null) return CompletableFuture.completedFuture(answer);
             if (refusal.code() != ErrorCode.CONCURRENT_TRANSACTIONS || SteadyTime.millis() >= deadlineMillis)
                 return CompletableFuture.failedFuture(new RefusedException(refusal));
-            return later(() -> patiently(question, why, deadlineMillis));
+            return later(() -> withRetries(question, why, deadlineMillis));
         });
     }
 
@@ -63,9 +64,9 @@ final class CoordinatorCalls {
                 .<TransactionReply.Described>ask(transactionalId, TransactionCommand.Describe::new)
                 .thenCompose(described -> {
                     TransactionPhase phase = described.phase();
-                    boolean isTold =
+                    boolean hasEnded =
                             phase != TransactionPhase.PREPARE_COMMIT && phase != TransactionPhase.PREPARE_ABORT;
-                    return isTold || SteadyTime.millis() >= deadlineMillis
+                    return hasEnded || SteadyTime.millis() >= deadlineMillis
                             ? CompletableFuture.completedFuture(null)
                             : later(() -> readable(transactionalId, deadlineMillis));
                 });

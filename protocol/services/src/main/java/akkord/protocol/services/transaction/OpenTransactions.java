@@ -46,7 +46,7 @@ public final class OpenTransactions {
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
 
     /** The phases in which the coordinator will end the transaction. */
-    private static final Set<TransactionPhase> LOOKED_AFTER =
+    private static final Set<TransactionPhase> COORDINATED =
             EnumSet.of(TransactionPhase.ONGOING, TransactionPhase.PREPARE_COMMIT, TransactionPhase.PREPARE_ABORT);
 
     private final PeerPorts peers;
@@ -70,7 +70,7 @@ public final class OpenTransactions {
                 elsewhere.put(leader, in.toBuilder().setOnlyHere(true).build());
             else if (!in.getOnlyHere() || in.hasPartition()) leaders.partition(partition);
         }
-        CompletionStage<List<OpenTransaction>> all = lookedAfter(here);
+        CompletionStage<List<OpenTransaction>> all = withTransactionalIds(here);
         for (Map.Entry<NodeImage, ListOpenTransactionsRequest> node : elsewhere.entrySet())
             all = all.thenCombine(
                     at(node.getKey(), client -> client.listOpen(node.getValue())),
@@ -102,13 +102,13 @@ public final class OpenTransactions {
      * The open transactions with their transactional ids. One that no coordinator knows is listed only if it is still
      * open in a second check.
      */
-    private CompletionStage<List<OpenTransaction>> lookedAfter(List<LocalPartition> partitions) {
+    private CompletionStage<List<OpenTransaction>> withTransactionalIds(List<LocalPartition> partitions) {
         return open(partitions).thenCompose(found -> {
             if (found.isEmpty()) return CompletableFuture.completedFuture(found);
             return coordinators.list().thenCompose(known -> {
                 Map<Long, String> ids = new HashMap<>();
                 for (TransactionListing each : known)
-                    if (LOOKED_AFTER.contains(each.phase())) ids.put(each.producerId(), each.transactionalId());
+                    if (COORDINATED.contains(each.phase())) ids.put(each.producerId(), each.transactionalId());
                 List<OpenTransaction> named = found.stream()
                         .map(each -> each.toBuilder()
                                 .setTransactionalId(ids.getOrDefault(each.getProducerId(), ""))
@@ -171,7 +171,7 @@ public final class OpenTransactions {
                     leader,
                     client -> client.forceAbort(in.toBuilder().setOnlyHere(true).build()));
         LocalPartition local = leaders.partition(partition);
-        return lookedAfter(List.of(local)).thenCompose(open -> {
+        return withTransactionalIds(List.of(local)).thenCompose(open -> {
             OpenTransaction hanging = open.stream()
                     .filter(each -> each.getProducerId() == producerId)
                     .findFirst()

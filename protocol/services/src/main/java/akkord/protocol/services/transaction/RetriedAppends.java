@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class RetriedAppends {
 
     /** Retriable errors: another leader or coordinator will take over soon. */
-    private static final Set<ErrorCode> FOR_A_MOMENT = EnumSet.of(
+    private static final Set<ErrorCode> RETRIABLE = EnumSet.of(
             ErrorCode.NOT_LEADER_OR_FOLLOWER,
             ErrorCode.LEADER_NOT_AVAILABLE,
             ErrorCode.FENCED_LEADER_EPOCH,
@@ -63,7 +63,7 @@ public final class RetriedAppends {
             long deadlineMillis,
             Supplier<CompletableFuture<AppendResult>> write) {
         if (!(answer instanceof NotAppended not)
-                || !FOR_A_MOMENT.contains(not.why().code())) return CompletableFuture.completedFuture(answer);
+                || !RETRIABLE.contains(not.why().code())) return CompletableFuture.completedFuture(answer);
         if (before != null)
             return before.thenCompose(first -> first instanceof NotAppended missing
                     ? CompletableFuture.completedFuture(behind(missing))

@@ -114,7 +114,7 @@ public final class TransactionsService implements Transactions {
                 position.offsetCommitNumber());
         TransactionalProducer producer = new TransactionalProducer(position.transactionalId(), true);
         return coordinators
-                .patiently(
+                .withRetries(
                         () -> context.groups()
                                 .<GroupReply.OffsetsCommitted>ask(
                                         group,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class WrittenPositions {
 
     /** The statuses after which a client resends its request unchanged. */
-    private static final Set<Integer> PASSING =
+    private static final Set<Integer> RETRIABLE =
             Set.of(Status.Code.UNAVAILABLE.value(), Status.Code.DEADLINE_EXCEEDED.value());
 
     /** @param refusal the transaction's first refusal, or null */
@@ -38,9 +38,9 @@ public final class WrittenPositions {
     }
 
     private static RefusedException behind(Failure refusal, String transactionalId) {
-        boolean isPassing = PASSING.contains(refusal.getCode());
+        boolean isRetriable = RETRIABLE.contains(refusal.getCode());
         return new RefusedException(
-                isPassing ? ErrorCode.valueOf(refusal.getReason()) : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                isRetriable ? ErrorCode.valueOf(refusal.getReason()) : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
                 "a request before this one was refused in the transaction \"" + transactionalId
                         + "\": send again from that one on, on a new stream");
     }
@@ -53,7 +53,7 @@ public final class WrittenPositions {
         TransactionPosition given;
         try {
             given = TransactionPosition.of(transaction);
-        } catch (RefusedException nobodys) {
+        } catch (RefusedException malformed) {
             return;
         }
         LastWrite before = last.get(given.producerId());

@@ -58,7 +58,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
      */
     private boolean goneDuringPause;
     /** A foreign protocol was answered; input is discarded until the client closes. */
-    private boolean saidGoodbye;
+    private boolean answeredForeignProtocol;
 
     Connection(
             ConnectionSettings settings,
@@ -101,7 +101,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         liveness.active();
         frames.read((ByteBuf) message);
         // Otherwise Netty would keep reading until the end of its read loop.
-        if (!isReady() && !saidGoodbye) channel.config().setAutoRead(false);
+        if (!isReady() && !answeredForeignProtocol) channel.config().setAutoRead(false);
     }
 
     @Override
@@ -245,14 +245,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         }
-        if (liveness.isEnding() && calls.isEmpty() && !saidGoodbye) closeAfterFlush();
+        if (liveness.isEnding() && calls.isEmpty() && !answeredForeignProtocol) closeAfterFlush();
     }
 
     private void readOnOrOff() {
         if (frames.awaitsRoom() && !room.isWaiting()) frames.roomAgain();
         if (isReady()) frames.deliver();
         boolean ready = isReady();
-        channel.config().setAutoRead(ready || saidGoodbye);
+        channel.config().setAutoRead(ready || answeredForeignProtocol);
         // The receive timeout does not run while reading is paused.
         liveness.insideFrame(ready && frames.isInsideFrame());
     }
@@ -279,7 +279,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     @Override
     public void foreign(ForeignProtocol protocol) {
         liveness.end();
-        saidGoodbye = true;
+        answeredForeignProtocol = true;
         LOG.info("{} spoke {} to the Kafka port", channel.remoteAddress(), protocol);
         channel.writeAndFlush(ForeignAnswer.to(
                         protocol, login.listener().protocol().hasSasl() ? Page.BEFORE_LOGIN : services.page()))

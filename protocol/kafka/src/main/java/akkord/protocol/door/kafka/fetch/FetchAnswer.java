@@ -45,7 +45,7 @@ final class FetchAnswer {
             boolean news = session == null || read.target().isNews(read.data());
             if (plan.incremental() && !news) continue;
             if (session != null && hasRecords(read.data())) session.toTheEnd(read.target());
-            if (isLedElsewhere(read.data().errorCode())) tellLeader(response, read);
+            if (isLedElsewhere(read.data().errorCode())) addLeaderHint(response, read);
             read.target().key().topicIn(response).partitions().add(read.data());
         }
         return response;
@@ -60,7 +60,7 @@ final class FetchAnswer {
     }
 
     /** Adds a leader hint (KIP-951). */
-    private void tellLeader(FetchResponseData response, FetchRound.Read read) {
+    private void addLeaderHint(FetchResponseData response, FetchRound.Read read) {
         if (call.version() < LEADER_FROM) return;
         PartitionKey key = read.target().key();
         current.find(call.listener(), key.topic(), key.id(), key.partition()).ifPresent(leader -> {

@@ -106,7 +106,7 @@ final class ReplicaFetch {
     }
 
     private void answer(ReplicaFetchRound round) {
-        if (session.isTimeToTellCommitted(System.nanoTime())) round.addCommitted();
+        if (session.isTimeToSendHighWatermarks(System.nanoTime())) round.addHighWatermarks();
         FetchResponseData response = new FetchResponseData().setSessionId(session.id());
         for (ReplicaFetchRound.Read read : round.reads())
             if (read.target().isNews(read.data()))

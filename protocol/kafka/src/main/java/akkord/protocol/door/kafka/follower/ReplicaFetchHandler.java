@@ -28,7 +28,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
     private static final int EPOCH_NEW = 0;
 
     /** How often idle followers are reported to their leaders within replica.lag.time.max.ms. */
-    private static final int IDLE_TOLD_PER_LAG = 4;
+    private static final int IDLE_REPORTS_PER_LAG = 4;
 
     private final FetchContext context;
     private final Leaders leaders;
@@ -42,8 +42,8 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
         this.leaders = leaders;
         this.throttle = new LeaderThrottle(context);
         this.consumers = consumers;
-        this.idleNanos =
-                TimeUnit.MILLISECONDS.toNanos(context.settings().number("replica.lag.time.max.ms") / IDLE_TOLD_PER_LAG);
+        this.idleNanos = TimeUnit.MILLISECONDS.toNanos(
+                context.settings().number("replica.lag.time.max.ms") / IDLE_REPORTS_PER_LAG);
     }
 
     /** The request table's row for Fetch. */
@@ -67,7 +67,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
         }
         int epoch = request.sessionEpoch();
         if (epoch == FetchPlan.EPOCH_FINAL || epoch == EPOCH_NEW) begin(call, request);
-        else goOn(call, request);
+        else continueSession(call, request);
     }
 
     /** Answers a session's first fetch without waiting, because the follower needs the session id from the response. */
@@ -86,7 +86,7 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
         if (once) session.closeInItsLoop();
     }
 
-    private void goOn(Call call, FetchRequestData request) {
+    private void continueSession(Call call, FetchRequestData request) {
         ReplicaSession session = sessions.find(request.sessionId(), call.eventLoop());
         if (session == null) {
             refuse(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
@@ -100,8 +100,8 @@ public final class ReplicaFetchHandler implements RequestHandler<FetchRequestDat
         }
         FetchTerms terms = FetchTerms.of(request, Integer.MAX_VALUE);
         ReplicaFetchRound idle = new ReplicaFetchRound(context, leaders, throttle, session, terms);
-        idle.tellOfIdle(session.idle(System.nanoTime(), idleNanos));
-        idle.tellOfIdle(session.missed(context.metadata().image(), System.nanoTime()));
+        idle.reportIdle(session.idle(System.nanoTime(), idleNanos));
+        idle.reportIdle(session.missed(context.metadata().image(), System.nanoTime()));
         fetch(call, session, terms);
     }
 

@@ -121,7 +121,7 @@ final class ReplicaFetchRound {
     }
 
     /** Adds the current high watermark of partitions in which the follower has uncommitted records. */
-    void addCommitted() {
+    void addHighWatermarks() {
         Set<ReplicaTarget> readNow = new HashSet<>();
         for (Read read : reads) readNow.add(read.target());
         for (Iterator<ReplicaTarget> all = session.uncommitted().iterator(); all.hasNext(); ) {
@@ -138,7 +138,7 @@ final class ReplicaFetchRound {
     }
 
     /** Reports the unchanged positions of idle followers to their leaders. */
-    void tellOfIdle(List<ReplicaTarget> idle) {
+    void reportIdle(List<ReplicaTarget> idle) {
         for (ReplicaTarget target : idle) {
             if (!(find(target) instanceof Leaders.Found.Leader leader)) continue;
             tell(leader, target.wanted());
@@ -278,7 +278,7 @@ final class ReplicaFetchRound {
         PartitionView view = leader.view();
         if (slice.isCutShort()) urgent = true;
         if (slice.length() > 0) {
-            if (target.asksAgain()) lookForDamage(slice, target.wanted().fetchOffset(), leader);
+            if (target.isRefetching()) lookForDamage(slice, target.wanted().fetchOffset(), leader);
             data.setRecords(new SliceRecords(slice));
             bytes += slice.length();
             leader.partition().traffic().add(TopicTraffic.Count.REPLICATION_BYTES_OUT, slice.length());
@@ -290,7 +290,7 @@ final class ReplicaFetchRound {
         if (target.wanted().fetchOffset() < view.logEndOffset()) session.again(target);
         else if (!target.isWatched()) watch(leader, target);
         boolean uncommitted = view.highWatermark() < view.logEndOffset();
-        if (uncommitted || target.isToldLessThan(view.highWatermark()))
+        if (uncommitted || target.lacksHighWatermark(view.highWatermark()))
             session.uncommitted().add(target);
     }
 

@@ -46,8 +46,8 @@ final class ReplicaSession {
 
     private volatile @Nullable PendingFetch waiting;
     private volatile long lastUsedNanos;
-    private long committedToldNanos = System.nanoTime();
-    private long idleToldNanos = System.nanoTime();
+    private long highWatermarksSentNanos = System.nanoTime();
+    private long idleReportedNanos = System.nanoTime();
     private int nextEpoch = 1;
 
     /** @param nodeEpoch the follower node's epoch when the session began; the session is valid only for that epoch */
@@ -143,9 +143,9 @@ final class ReplicaSession {
      * Whether to send high watermarks for partitions without new records. They are not worth a response of their own,
      * nor a scan of all partitions for every response. Partitions with records always carry theirs.
      */
-    boolean isTimeToTellCommitted(long nowNanos) {
-        if (nowNanos - committedToldNanos < COMMITTED_INTERVAL_NANOS) return false;
-        committedToldNanos = nowNanos;
+    boolean isTimeToSendHighWatermarks(long nowNanos) {
+        if (nowNanos - highWatermarksSentNanos < COMMITTED_INTERVAL_NANOS) return false;
+        highWatermarksSentNanos = nowNanos;
         return true;
     }
 
@@ -156,9 +156,9 @@ final class ReplicaSession {
      * @param intervalNanos well below the time after which a follower counts as lagging
      */
     List<ReplicaTarget> idle(long nowNanos, long intervalNanos) {
-        if (nowNanos - idleToldNanos < intervalNanos) return List.of();
-        idleToldNanos = nowNanos;
-        readWhatNobodyWatches();
+        if (nowNanos - idleReportedNanos < intervalNanos) return List.of();
+        idleReportedNanos = nowNanos;
+        markUnwatchedDue();
         return targets.values().stream().filter(ReplicaTarget::isWatched).toList();
     }
 
@@ -171,7 +171,7 @@ final class ReplicaSession {
      * Marks unwatched partitions as due. Such a partition was just sent a response that should move its follower; if
      * the follower stays silent this long, it may have dropped that response.
      */
-    private void readWhatNobodyWatches() {
+    private void markUnwatchedDue() {
         for (ReplicaTarget target : targets.values()) if (!target.isWatched()) due.add(target);
     }
 

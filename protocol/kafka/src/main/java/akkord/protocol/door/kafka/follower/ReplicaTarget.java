@@ -58,7 +58,7 @@ final class ReplicaTarget {
     }
 
     /** Whether this high watermark has yet to be sent to the follower. */
-    boolean isToldLessThan(long highWatermark) {
+    boolean lacksHighWatermark(long highWatermark) {
         return sent.lacks(highWatermark);
     }
 
@@ -91,7 +91,7 @@ final class ReplicaTarget {
     }
 
     /** Whether the follower requests the offset from which it was last sent records, so has not appended them. */
-    boolean asksAgain() {
+    boolean isRefetching() {
         return wanted.fetchOffset() == givenFrom;
     }
 

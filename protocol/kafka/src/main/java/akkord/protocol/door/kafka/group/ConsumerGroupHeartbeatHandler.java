@@ -66,7 +66,8 @@ final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGrou
     /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(Call call, ConsumerGroupHeartbeatRequestData request) {
         boolean joins = request.memberEpoch() == ConsumerHeartbeat.JOINS;
-        if (request.memberId().isEmpty() && !(joins && call.version() < OWN_ID_FROM)) return "the member id must not be empty";
+        if (request.memberId().isEmpty() && !(joins && call.version() < OWN_ID_FROM))
+            return "the member id must not be empty";
         if (isEmpty(request.instanceId())) return "an instance id must not be empty";
         if (isEmpty(request.rackId())) return "a rack must not be empty";
         if (request.memberEpoch() < LEAVES_FOR_NOW) return "there is no member epoch " + request.memberEpoch();

@@ -43,7 +43,8 @@ public final class Coordinators {
     }
 
     private NodeImage node(int id) {
-        if (id < 0) throw new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the coordinator is stopping or moving");
+        if (id < 0)
+            throw new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the coordinator is stopping or moving");
         NodeImage node = context.metadata().image().nodes().get(id);
         if (node == null)
             throw new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "node " + id + " is not known yet");

@@ -40,7 +40,7 @@ final class JoinGroupHandler implements RequestHandler<JoinGroupRequestData> {
         context.groups()
                 .onThisNode()
                 .<GroupReply.Joined>ask(
-                        request.groupId(), patience(join), replyTo -> new GroupCommand.Join(join, replyTo))
+                        request.groupId(), timeout(join), replyTo -> new GroupCommand.Join(join, replyTo))
                 .whenComplete((joined, failure) -> call.answer(
                         failure == null
                                 ? answer(call, joined)
@@ -48,7 +48,7 @@ final class JoinGroupHandler implements RequestHandler<JoinGroupRequestData> {
     }
 
     /** Allows two rebalance timeouts: an empty group first waits for more members, then for its members to rejoin. */
-    private static Duration patience(GroupRequest.Join join) {
+    private static Duration timeout(GroupRequest.Join join) {
         return Duration.ofMillis(2L * Math.max(0, join.rebalanceTimeoutMillis()))
                 .plus(SLACK);
     }

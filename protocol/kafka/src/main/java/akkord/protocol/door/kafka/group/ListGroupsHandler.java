@@ -22,7 +22,7 @@ final class ListGroupsHandler implements RequestHandler<ListGroupsRequestData> {
     public void handle(Call call, ListGroupsRequestData request) {
         context.groups().listHere().whenComplete((groups, failure) -> {
             ListGroupsResponseData response = new ListGroupsResponseData();
-            if (failure != null) response.setErrorCode(askAgain(failure));
+            if (failure != null) response.setErrorCode(retriableCode(failure));
             else
                 groups.stream()
                         .filter(group ->
@@ -35,7 +35,7 @@ final class ListGroupsHandler implements RequestHandler<ListGroupsRequestData> {
     }
 
     /** Maps NOT_COORDINATOR to COORDINATOR_NOT_AVAILABLE, on which clients retry a listing. */
-    private static short askAgain(Throwable failure) {
+    private static short retriableCode(Throwable failure) {
         short code = Coordinators.code(failure);
         return code == Errors.NOT_COORDINATOR.code() ? Errors.COORDINATOR_NOT_AVAILABLE.code() : code;
     }

@@ -148,17 +148,17 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
         return tasks;
     }
 
-    private static @Nullable Map<String, String> tags(@Nullable List<StreamsGroupHeartbeatRequestData.KeyValue> said) {
-        if (said == null) return null;
+    private static @Nullable Map<String, String> tags(@Nullable List<StreamsGroupHeartbeatRequestData.KeyValue> sent) {
+        if (sent == null) return null;
         Map<String, String> tags = new HashMap<>();
-        said.forEach(tag -> tags.put(tag.key(), tag.value()));
+        sent.forEach(tag -> tags.put(tag.key(), tag.value()));
         return tags;
     }
 
     private static @Nullable List<TaskOffset> offsets(
-            @Nullable List<StreamsGroupHeartbeatRequestData.TaskOffset> said) {
-        if (said == null) return null;
-        return said.stream()
+            @Nullable List<StreamsGroupHeartbeatRequestData.TaskOffset> sent) {
+        if (sent == null) return null;
+        return sent.stream()
                 .map(task -> new TaskOffset(task.subtopologyId(), task.partition(), task.offset()))
                 .toList();
     }

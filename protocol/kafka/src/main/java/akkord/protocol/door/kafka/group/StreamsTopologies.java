@@ -43,19 +43,19 @@ final class StreamsTopologies {
                 topology.subtopologies().stream().map(StreamsTopologies::ours).toList());
     }
 
-    private static Subtopology ours(StreamsGroupHeartbeatRequestData.Subtopology said) {
+    private static Subtopology ours(StreamsGroupHeartbeatRequestData.Subtopology sent) {
         return new Subtopology(
-                said.subtopologyId(),
-                said.sourceTopics(),
-                said.repartitionSourceTopics().stream()
+                sent.subtopologyId(),
+                sent.sourceTopics(),
+                sent.repartitionSourceTopics().stream()
                         .map(StreamsTopologies::ours)
                         .toList(),
-                said.repartitionSinkTopics(),
-                said.stateChangelogTopics().stream()
+                sent.repartitionSinkTopics(),
+                sent.stateChangelogTopics().stream()
                         .map(StreamsTopologies::ours)
                         .toList(),
-                said.copartitionGroups().stream()
-                        .map(group -> together(said, group))
+                sent.copartitionGroups().stream()
+                        .map(group -> together(sent, group))
                         .toList());
     }
 

@@ -16,14 +16,14 @@ import org.apache.kafka.common.protocol.Errors;
 final class SyncGroupHandler implements RequestHandler<SyncGroupRequestData> {
 
     private static final int PROTOCOL_NAMED_FROM = 5;
-    private static final String PATIENCE_MILLIS = "group.max.session.timeout.ms";
+    private static final String TIMEOUT_MILLIS = "group.max.session.timeout.ms";
 
     private final GroupContext context;
-    private final Duration patience;
+    private final Duration timeout;
 
     SyncGroupHandler(GroupContext context) {
         this.context = context;
-        this.patience = Duration.ofMillis(context.settings().integer(PATIENCE_MILLIS));
+        this.timeout = Duration.ofMillis(context.settings().integer(TIMEOUT_MILLIS));
     }
 
     @Override
@@ -48,7 +48,7 @@ final class SyncGroupHandler implements RequestHandler<SyncGroupRequestData> {
                 assignments);
         context.groups()
                 .onThisNode()
-                .<GroupReply.Synced>ask(request.groupId(), patience, replyTo -> new GroupCommand.Sync(sync, replyTo))
+                .<GroupReply.Synced>ask(request.groupId(), timeout, replyTo -> new GroupCommand.Sync(sync, replyTo))
                 .whenComplete((synced, failure) -> call.answer(
                         failure == null
                                 ? answer(synced)

@@ -103,7 +103,7 @@ final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequ
     private static short code(@Nullable Refusal why, int version) {
         Errors code = ERRORS.of(why, version);
         return switch (code) {
-            case CONCURRENT_TRANSACTIONS -> notNow(version).code();
+            case CONCURRENT_TRANSACTIONS -> retriableError(version).code();
             case GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH ->
                 (version < TOPIC_IDS_FROM ? Errors.ILLEGAL_GENERATION : code).code();
             default -> code.code();
@@ -111,7 +111,7 @@ final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCommitRequ
     }
 
     /** An error that this version's clients retry on; older ones treat CONCURRENT_TRANSACTIONS as fatal. */
-    private static Errors notNow(int version) {
+    private static Errors retriableError(int version) {
         if (version < LOADING_FROM) return Errors.COORDINATOR_NOT_AVAILABLE;
         return version < RETRIED_FROM ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.CONCURRENT_TRANSACTIONS;
     }

@@ -30,7 +30,7 @@ final class DescribeProducersHandler implements RequestHandler<DescribeProducers
         DescribeProducersResponseData response = new DescribeProducersResponseData();
         // One per pending partition, plus one until all have been asked.
         AtomicInteger open = new AtomicInteger(1);
-        Runnable oneLess = () -> {
+        Runnable countDown = () -> {
             if (open.decrementAndGet() == 0) call.answer(response);
         };
         for (TopicRequest topic : request.topics()) {
@@ -40,25 +40,25 @@ final class DescribeProducersHandler implements RequestHandler<DescribeProducers
                 PartitionResponse slot = new PartitionResponse().setPartitionIndex(number);
                 described.partitions().add(slot);
                 open.incrementAndGet();
-                describe(new TopicPartition(topic.name(), number), slot, oneLess);
+                describe(new TopicPartition(topic.name(), number), slot, countDown);
             }
         }
-        oneLess.run();
+        countDown.run();
     }
 
-    private void describe(TopicPartition name, PartitionResponse slot, Runnable oneLess) {
+    private void describe(TopicPartition name, PartitionResponse slot, Runnable countDown) {
         Leaders.Found found = leaders.findConfirmed(name, Leaders.ANY_EPOCH);
         if (found instanceof Leaders.Found.Leader leader) {
             leader.partition().actor().tell(new DescribeProducers(result -> {
                 fill(slot, result);
-                oneLess.run();
+                countDown.run();
             }));
             return;
         }
         if (found instanceof Leaders.Found.Refused refused)
             slot.setErrorCode(refused.why().code())
                     .setErrorMessage(refused.why().message());
-        oneLess.run();
+        countDown.run();
     }
 
     private static void fill(PartitionResponse slot, ProducersResult result) {

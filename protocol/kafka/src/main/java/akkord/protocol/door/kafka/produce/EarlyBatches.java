@@ -32,7 +32,7 @@ final class EarlyBatches {
     private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(150);
 
     private static final Logger LOG = LoggerFactory.getLogger(EarlyBatches.class);
-    private static final long LOOK_MILLIS = 2;
+    private static final long POLL_MILLIS = 2;
 
     /**
      * @param isEarly whether the batch must still wait for leadership
@@ -64,12 +64,12 @@ final class EarlyBatches {
     private void add(Place place, Batch batch) {
         boolean first = waiting.isEmpty();
         waiting.computeIfAbsent(place, none -> new ArrayDeque<>()).add(batch);
-        if (first) lookSoon();
+        if (first) schedulePoll();
     }
 
-    private void lookSoon() {
+    private void schedulePoll() {
         try {
-            loop.schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            loop.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopping) {
             ArrayList<Deque<Batch>> all = new ArrayList<>(waiting.values());
             waiting.clear();
@@ -77,18 +77,18 @@ final class EarlyBatches {
         }
     }
 
-    private void look() {
-        List<Batch> ripe = new ArrayList<>();
+    private void poll() {
+        List<Batch> due = new ArrayList<>();
         for (Iterator<Deque<Batch>> all = waiting.values().iterator(); all.hasNext(); ) {
             Deque<Batch> ofPlace = all.next();
             Batch head = ofPlace.element();
             if (System.nanoTime() - head.untilNanos() < 0 && isEarly(head)) continue;
             all.remove();
-            ripe.addAll(ofPlace);
+            due.addAll(ofPlace);
         }
         // Reschedule first, so that a failing batch does not strand the others.
-        if (!waiting.isEmpty()) lookSoon();
-        for (Batch batch : ripe) batch.settle().run();
+        if (!waiting.isEmpty()) schedulePoll();
+        for (Batch batch : due) batch.settle().run();
     }
 
     /** An exception here recurs when the batch is settled, and is reported to the client then. */

@@ -70,7 +70,7 @@ final class ProduceAnswer {
     }
 
     void allAsked() {
-        oneLess();
+        countDown();
     }
 
     void refuse(PartitionProduceResponse slot, Errors why, @Nullable String message) {
@@ -95,13 +95,13 @@ final class ProduceAnswer {
                                 .setBatchIndexErrorMessage(fault.what()));
             failed = true;
         }
-        oneLess();
+        countDown();
     }
 
-    private void oneLess() {
+    private void countDown() {
         if (open.decrementAndGet() > 0) return;
         if (acks != Acks.NONE) {
-            if (failed && version() >= LEADER_FROM) tellLeaders();
+            if (failed && version() >= LEADER_FROM) addLeaderHints();
             call.answer(response);
         } else if (failed) {
             // With acks=0 there is no response: closing the connection makes the client refresh its metadata.
@@ -112,13 +112,13 @@ final class ProduceAnswer {
     }
 
     /** Adds leader hints, which save the client a Metadata request (KIP-951). */
-    private void tellLeaders() {
+    private void addLeaderHints() {
         for (TopicProduceResponse of : response.responses())
             for (PartitionProduceResponse slot : of.partitionResponses())
-                if (slot.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) tellLeader(of, slot);
+                if (slot.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) addLeaderHint(of, slot);
     }
 
-    private void tellLeader(TopicProduceResponse of, PartitionProduceResponse slot) {
+    private void addLeaderHint(TopicProduceResponse of, PartitionProduceResponse slot) {
         current.find(call.listener(), of.name(), Ids.ours(of.topicId()), slot.index())
                 .ifPresent(leader -> {
                     slot.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());

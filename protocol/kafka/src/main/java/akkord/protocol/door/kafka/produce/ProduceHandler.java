@@ -84,7 +84,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
             batch.refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce version 7 or newer");
             return;
         }
-        String numbering = ProducersNumbering.problem(call, batch.bytes());
+        String numbering = OffsetDeltaCheck.problem(call, batch.bytes());
         if (numbering != null) batch.refuse(Errors.INVALID_RECORD, numbering);
         else route.send(call, batch);
     }

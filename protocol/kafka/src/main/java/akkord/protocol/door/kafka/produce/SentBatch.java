@@ -23,7 +23,7 @@ record SentBatch(ProduceTarget to, ByteBuffer bytes, PartitionProduceResponse sl
         TransactionalProducer transaction = TransactionalBatches.isTransactional(bytes) ? to.transaction() : null;
         Reply<AppendResult> reply = transaction == null
                 ? result -> answer.appended(slot, result)
-                : result -> answer.appended(slot, TransactionalBatches.inWordsOf(answer.version(), result));
+                : result -> answer.appended(slot, TransactionalBatches.forVersion(answer.version(), result));
         answer.asked();
         actor.tell(new Append(held, to.acks(), to.deadlineMillis(), answer.connectionId(), transaction, reply));
     }

@@ -69,7 +69,7 @@ final class TransactionalBatches {
                         "the batches of a transaction come from several producers, or epochs of one");
     }
 
-    static AppendResult inWordsOf(short version, AppendResult result) {
+    static AppendResult forVersion(short version, AppendResult result) {
         return result instanceof NotAppended refused
                 ? new NotAppended(ERRORS.known(refused.why(), version), refused.records())
                 : result;

@@ -50,7 +50,7 @@ final class FetchSessionState {
     }
 
     /** Whether this node has registered again since the session began, so that the session has a stale node epoch. */
-    boolean isOfAnotherLife(long presentNodeEpoch) {
+    boolean hasStaleNodeEpoch(long presentNodeEpoch) {
         return isOpen() && nodeEpoch != presentNodeEpoch;
     }
 

@@ -35,7 +35,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
     private static final long CLOSE_SECONDS_MAX = 2;
 
     /** Debounces metadata changes, which come in bursts. The standby connections are needed only when a leader goes. */
-    private static final long LOOK_AROUND_MILLIS = 1000;
+    private static final long STANDBY_REFRESH_MILLIS = 1000;
 
     private final EventLoopGroup group;
     private final EventLoop loop;
@@ -43,7 +43,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
     private final Map<TopicPartition, FollowedPartition> followers = new HashMap<>();
     private final Map<Integer, LeaderLink> links = new HashMap<>();
     private volatile boolean follows;
-    private boolean looksAround;
+    private boolean standbyRefreshScheduled;
 
     /** @param metadata tells where the leaders' nodes are, and the epoch of this node */
     public KafkaReplicaFetchers(ReplicaFetchSettings settings, int nodeId, MetadataCache metadata) {
@@ -79,7 +79,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
 
     /** Schedules a refresh of the standby connections. Any thread. */
     public void imageChanged() {
-        if (follows) inLoop(this::lookAroundSoon);
+        if (follows) inLoop(this::scheduleStandbyRefresh);
     }
 
     /** Resets the connections to an address that a node has left. Any thread. */
@@ -87,14 +87,14 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         inLoop(() -> List.copyOf(links.values()).forEach(link -> link.disconnect(abandoned)));
     }
 
-    private void lookAroundSoon() {
-        if (looksAround) return;
-        looksAround = true;
-        loop.schedule(this::lookAround, LOOK_AROUND_MILLIS, TimeUnit.MILLISECONDS);
+    private void scheduleStandbyRefresh() {
+        if (standbyRefreshScheduled) return;
+        standbyRefreshScheduled = true;
+        loop.schedule(this::refreshStandbys, STANDBY_REFRESH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void lookAround() {
-        looksAround = false;
+    private void refreshStandbys() {
+        standbyRefreshScheduled = false;
         Set<Integer> next = environment.mayLead(followers.keySet());
         links.entrySet().removeIf(link -> {
             boolean unused = link.getValue().isEmpty() && !next.contains(link.getKey());
@@ -111,7 +111,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
     /** Removes a standby link that lost its connection. The next refresh reconnects if it is still needed. */
     private void lostUnused(int node) {
         links.remove(node);
-        lookAroundSoon();
+        scheduleStandbyRefresh();
     }
 
     private void unfollowInLoop(TopicPartition partition) {
@@ -137,7 +137,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         }
         FollowedPartition known = followers.get(partition);
         if (known != null && isSame(known, topicId, from, replica)) {
-            goOn(known, from);
+            resume(known, from);
             return;
         }
         if (known != null) leave(known);
@@ -145,7 +145,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         followers.put(partition, follower);
         link(from.leader()).follow(follower);
         follows = true;
-        lookAroundSoon();
+        scheduleStandbyRefresh();
     }
 
     private static boolean isSame(
@@ -156,7 +156,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
     }
 
     /** Moves the follower to {@code from}, unless the leader already has that position. */
-    private void goOn(FollowedPartition follower, FetchPosition from) {
+    private void resume(FollowedPartition follower, FetchPosition from) {
         boolean asked = follower.stage() == FollowedPartition.Stage.ASKED
                 && follower.position().equals(from);
         boolean sameEpoch = follower.position().leaderEpoch() == from.leaderEpoch();
@@ -175,7 +175,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         if (!link.isEmpty()) return;
         links.remove(leader);
         link.end();
-        lookAroundSoon();
+        scheduleStandbyRefresh();
     }
 
     /** Closes all connections. Later calls of {@link #follow} have no effect. */

@@ -165,7 +165,7 @@ final class LeaderLink implements PeerChannel.Listener {
         }
         boolean second = !sentNanos.isEmpty();
         long nodeEpoch = environment.nodeEpoch();
-        if (session.isOfAnotherLife(nodeEpoch)) {
+        if (session.hasStaleNodeEpoch(nodeEpoch)) {
             if (second) return;
             session.restart();
             askAllAgain();

@@ -105,8 +105,7 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
         checkOwn(node);
         return context.loggers().levels().entrySet().stream()
                 .map(logger -> new Given(logger.getKey(), logger.getValue(), ConfigSource.LOGGER))
-                .map(level ->
-                        ConfigValues.plain(level.name(), ConfigType.STRING, level, false, "The logger's level."))
+                .map(level -> ConfigValues.plain(level.name(), ConfigType.STRING, level, false, "The logger's level."))
                 .toList();
     }
 

@@ -77,7 +77,7 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
         return offsets.read(group.groupId(), List.copyOf(places.keySet())).thenApply(stands -> {
             for (Stand stand : stands) {
                 DescribeShareGroupOffsetsResponsePartition place = places.get(stand.partition());
-                if (place != null) tell(place, stand, image);
+                if (place != null) fillPartition(place, stand, image);
             }
             return answer;
         });
@@ -138,7 +138,7 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
                         .setErrorMessage("there is no such partition");
     }
 
-    private void tell(DescribeShareGroupOffsetsResponsePartition place, Stand stand, MetadataImage image) {
+    private void fillPartition(DescribeShareGroupOffsetsResponsePartition place, Stand stand, MetadataImage image) {
         place.setStartOffset(stand.state().startOffset()).setLag(NOT_KNOWN);
         if (stand.why() != null) {
             place.setErrorCode(Coordinators.code(stand.why()))

@@ -94,7 +94,7 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
                     .setPartitionIndex(key.partition())
                     .setErrorCode(outcome.error().code())
                     .setErrorMessage(outcome.message());
-            if (outcome.error() == Errors.NOT_LEADER_OR_FOLLOWER) tellLeader(call, response, key, data);
+            if (outcome.error() == Errors.NOT_LEADER_OR_FOLLOWER) addLeaderHint(call, response, key, data);
             topic(response, key).partitions().add(data);
         });
         return response;
@@ -109,7 +109,7 @@ final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknowledgeRe
     }
 
     /** Adds a leader hint (KIP-951). */
-    private void tellLeader(Call call, ShareAcknowledgeResponseData response, PartitionKey key, PartitionData data) {
+    private void addLeaderHint(Call call, ShareAcknowledgeResponseData response, PartitionKey key, PartitionData data) {
         door.current()
                 .find(call.listener(), key.topic(), key.id(), key.partition())
                 .ifPresent(leader -> {

@@ -40,7 +40,7 @@ final class ShareFetchAnswer {
     }
 
     private void add(PartitionKey key, PartitionData data) {
-        if (isLedElsewhere(data.errorCode())) tellLeader(key, data);
+        if (isLedElsewhere(data.errorCode())) addLeaderHint(key, data);
         topic(key).partitions().add(data);
         partitions.put(key, data);
     }
@@ -52,7 +52,7 @@ final class ShareFetchAnswer {
             add(key, data);
         }
         data.setAcknowledgeErrorCode(outcome.error().code()).setAcknowledgeErrorMessage(outcome.message());
-        if (isLedElsewhere(outcome.error().code())) tellLeader(key, data);
+        if (isLedElsewhere(outcome.error().code())) addLeaderHint(key, data);
     }
 
     private ShareFetchableTopicResponse topic(PartitionKey key) {
@@ -68,7 +68,7 @@ final class ShareFetchAnswer {
     }
 
     /** Adds a leader hint (KIP-951). */
-    private void tellLeader(PartitionKey key, PartitionData data) {
+    private void addLeaderHint(PartitionKey key, PartitionData data) {
         current.find(call.listener(), key.topic(), key.id(), key.partition()).ifPresent(leader -> {
             data.currentLeader().setLeaderId(leader.node().id()).setLeaderEpoch(leader.epoch());
             leader.addTo(response.nodeEndpoints());

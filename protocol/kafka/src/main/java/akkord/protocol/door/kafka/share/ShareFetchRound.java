@@ -36,7 +36,7 @@ final class ShareFetchRound {
     private static final int ASKED_AT_ONCE_MAX = 64;
 
     /** The most immediate retries after acquiring only undeliverable offsets, such as aborted records. */
-    private static final int PASSED_OVER_MAX = 100;
+    private static final int EMPTY_RETRIES_MAX = 100;
 
     private final Call call;
     private final ShareReader reader;
@@ -46,7 +46,7 @@ final class ShareFetchRound {
     private final List<Read> reads = new ArrayList<>();
     private final List<KeeperRequest> led = new ArrayList<>();
     private final List<KeeperRequest> nothing = new ArrayList<>();
-    private int passedOver;
+    private int emptyRetries;
     private int wave = 1;
     private long records;
     private long bytes;
@@ -96,11 +96,11 @@ final class ShareFetchRound {
     }
 
     private boolean isOver() {
-        return broken || targets.isEmpty() || isFull() || isInVain();
+        return broken || targets.isEmpty() || isFull() || isCancelled();
     }
 
     /** Whether the client is gone or the session is closed. */
-    private boolean isInVain() {
+    private boolean isCancelled() {
         return call.isAbandoned() || session.isClosed();
     }
 
@@ -169,7 +169,7 @@ final class ShareFetchRound {
         CompletableFuture<Acquired> reply = reader.acquire(session.member(), share, leader, readable, recordsMax);
         KeeperRequest here = new KeeperRequest(key, share, leader, readable, reply);
         asked.add(here);
-        if (passedOver > 0) led.removeIf(before -> before.key().equals(key));
+        if (emptyRetries > 0) led.removeIf(before -> before.key().equals(key));
         led.add(here);
     }
 
@@ -200,7 +200,7 @@ final class ShareFetchRound {
         }
         Acquired acquired = asked.reply().join();
         lockMillis = Math.max(lockMillis, acquired.lockMillis());
-        if (isInVain()) giveBack(asked);
+        if (isCancelled()) giveBack(asked);
         else if (acquired.why() != null) refuse(asked, acquired);
         else if (acquired.ranges().isEmpty()) nothing.add(asked);
         else read(asked, acquired, rests);
@@ -209,7 +209,7 @@ final class ShareFetchRound {
     private void refuse(KeeperRequest asked, Acquired acquired) {
         Errors error = Errors.forCode(
                 acquired.why() == null ? 0 : acquired.why().code().number());
-        if (ShareReader.passes(error)) nothing.add(asked);
+        if (ShareReader.isRetriable(error)) nothing.add(asked);
         else refuse(asked.key(), Errors.UNKNOWN_SERVER_ERROR, String.valueOf(acquired.why()));
     }
 
@@ -226,7 +226,7 @@ final class ShareFetchRound {
         AcquiredSlice slice = outcome.slice();
         if (slice == null) return;
         if (slice.slice() == null) {
-            if (slice.offsets().gaps().isEmpty() || ++passedOver > PASSED_OVER_MAX) nothing.add(asked);
+            if (slice.offsets().gaps().isEmpty() || ++emptyRetries > EMPTY_RETRIES_MAX) nothing.add(asked);
             else targets.add(asked.key());
             return;
         }

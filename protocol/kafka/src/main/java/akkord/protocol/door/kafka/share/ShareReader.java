@@ -45,7 +45,7 @@ final class ShareReader {
     }
 
     /** Whether the error is retriable, and so need not be reported to the member. */
-    static boolean passes(Errors error) {
+    static boolean isRetriable(Errors error) {
         return error.exception() instanceof RetriableException;
     }
 

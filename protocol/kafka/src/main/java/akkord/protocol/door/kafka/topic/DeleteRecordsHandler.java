@@ -34,7 +34,7 @@ final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsRequestD
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
         // One per pending partition, plus one until all have been asked.
         AtomicInteger open = new AtomicInteger(1);
-        Runnable oneLess = () -> {
+        Runnable countDown = () -> {
             if (open.decrementAndGet() == 0) call.answer(response);
         };
         for (DeleteRecordsTopic topic : request.topics()) {
@@ -49,15 +49,15 @@ final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsRequestD
                 TopicPartition name = new TopicPartition(topic.name(), partition.partitionIndex());
                 Reply<DeleteRecordsResult> reply = outcome -> {
                     fill(slot, outcome);
-                    oneLess.run();
+                    countDown.run();
                 };
                 Errors refused = delete(name, new DeleteRecords(partition.offset(), deadlineMillis, reply));
                 if (refused == Errors.NONE) continue;
                 slot.setErrorCode(refused.code());
-                oneLess.run();
+                countDown.run();
             }
         }
-        oneLess.run();
+        countDown.run();
     }
 
     /** NONE where the command was sent, and its reply will come. */

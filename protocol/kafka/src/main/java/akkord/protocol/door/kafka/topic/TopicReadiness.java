@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class TopicReadiness {
 
-    private static final long FIRST_LOOK_MILLIS = 1;
-    private static final long LOOK_MILLIS_MAX = 16;
+    private static final long FIRST_POLL_MILLIS = 1;
+    private static final long POLL_MILLIS_MAX = 16;
 
     private final TopicContext context;
     private final Leaders leaders;
@@ -46,14 +46,14 @@ final class TopicReadiness {
         CompletableFuture<Void> ready = new CompletableFuture<>();
         context.metadata()
                 .await(image -> image.version() >= version, wait)
-                .whenComplete((image, tooLong) -> look(topics, timer, deadlineNanos, FIRST_LOOK_MILLIS, ready));
+                .whenComplete((image, tooLong) -> poll(topics, timer, deadlineNanos, FIRST_POLL_MILLIS, ready));
         // The topics exist even if a node is late, so the client is still told of success.
         CompletionStage<Void> everywhere =
                 context.metadata().awaitServingEverywhere(version, topics, wait).exceptionally(late -> null);
         return ready.thenCompose(here -> everywhere);
     }
 
-    private void look(
+    private void poll(
             Collection<String> topics,
             EventExecutor timer,
             long deadlineNanos,
@@ -63,9 +63,9 @@ final class TopicReadiness {
             ready.complete(null);
             return;
         }
-        long next = Math.min(LOOK_MILLIS_MAX, pauseMillis * 2);
+        long next = Math.min(POLL_MILLIS_MAX, pauseMillis * 2);
         try {
-            timer.schedule(() -> look(topics, timer, deadlineNanos, next, ready), pauseMillis, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> poll(topics, timer, deadlineNanos, next, ready), pauseMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {
             ready.complete(null);
         }

@@ -67,12 +67,12 @@ final class ListTransactionsHandler implements RequestHandler<ListTransactionsRe
         return each -> each.phase() != TransactionPhase.DEAD
                 && (states.isEmpty() || states.contains(each.phase().text()))
                 && (producers.isEmpty() || producers.contains(each.producerId()))
-                && (longerThanMillis < 0 || hasTaken(each, now) > longerThanMillis)
+                && (longerThanMillis < 0 || openMillis(each, now) > longerThanMillis)
                 && names.test(each.transactionalId());
     }
 
     /** How long its transaction is open; -1 if none is. */
-    private static long hasTaken(TransactionListing each, long nowMillis) {
+    private static long openMillis(TransactionListing each, long nowMillis) {
         return each.startMillis() < 0 ? -1 : nowMillis - each.startMillis();
     }
 

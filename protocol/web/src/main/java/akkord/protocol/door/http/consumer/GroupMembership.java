@@ -36,7 +36,7 @@ import java.util.concurrent.CompletionStage;
 final class GroupMembership {
 
     /** The request queue's size. Commits are awaited, so at most one is queued, besides the join and a release. */
-    private static final int SAID_MAX = 8;
+    private static final int REQUESTS_MAX = 8;
 
     private final Set<String> topics;
     private final ConsumerPositions positions;
@@ -46,7 +46,7 @@ final class GroupMembership {
      */
     private final boolean setsPositions;
 
-    private final BoundedSourceQueue<ConsumeRequest> said;
+    private final BoundedSourceQueue<ConsumeRequest> requests;
     private final SharedKillSwitch leaving = KillSwitches.shared("member");
     private final CompletableFuture<HttpError> end = new CompletableFuture<>();
     private volatile CompletableFuture<String> commit = completedFuture("");
@@ -65,11 +65,11 @@ final class GroupMembership {
         this.topics = topics;
         this.positions = positions;
         this.setsPositions = options.reset().isAnEnd();
-        var source = Source.<ConsumeRequest>queue(SAID_MAX)
+        var source = Source.<ConsumeRequest>queue(REQUESTS_MAX)
                 .via(leaving.<ConsumeRequest>flow())
                 .preMaterialize(system);
-        said = source.first();
-        say(ConsumeRequest.newBuilder()
+        requests = source.first();
+        send(ConsumeRequest.newBuilder()
                 .setJoin(JoinConsumers.newBuilder()
                         .setGroup(options.group())
                         .addAllTopics(topics)
@@ -84,7 +84,7 @@ final class GroupMembership {
                         response -> {
                             if (response.hasCommitted())
                                 commit.complete(response.getCommitted().getRefusal());
-                            else turns.run(() -> hear(response));
+                            else turns.run(() -> onResponse(response));
                         },
                         system)
                 .whenComplete((done, failure) -> {
@@ -122,7 +122,7 @@ final class GroupMembership {
         CompletableFuture<String> answer = new CompletableFuture<>();
         commit = answer;
         end().ifPresent(answer::completeExceptionally);
-        say(ConsumeRequest.newBuilder().setCommit(request));
+        send(ConsumeRequest.newBuilder().setCommit(request));
         return answer.thenAccept(refusal -> {
             if (!refusal.isEmpty()) throw new HttpError(40903, "the offsets are not committed: " + refusal);
             positions.committed(offsets);
@@ -142,7 +142,7 @@ final class GroupMembership {
         return end.thenRun(() -> {});
     }
 
-    private void hear(ConsumeResponse response) {
+    private void onResponse(ConsumeResponse response) {
         if (hasLeft) return;
         if (response.hasAssigned()) assigned(response.getAssigned());
         else if (response.hasRevoked()) {
@@ -169,11 +169,11 @@ final class GroupMembership {
         if (!isRevoked) return;
         isRevoked = false;
         positions.assign(List.of());
-        say(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
+        send(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
     }
 
     /** Ignores a rejected offer: the stream is then about to end and will report why. */
-    private void say(ConsumeRequest.Builder request) {
-        said.offer(request.build());
+    private void send(ConsumeRequest.Builder request) {
+        requests.offer(request.build());
     }
 }

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * consumers would see only the first. This depends on the client library, so only a connection's first batch of several
  * records is unpacked and checked. Event loop only.
  */
-final class ProducersNumbering {
+final class OffsetDeltaCheck {
 
     private static final AttributeKey<Boolean> IS_RIGHT = AttributeKey.valueOf("numbers its records rightly");
 
     private static final int CODEC_MAX = 4;
 
-    private ProducersNumbering() {}
+    private OffsetDeltaCheck() {}
 
     /** The message for INVALID_RECORD, or null if the check passes. */
     static @Nullable String problem(Call call, ByteBuffer batch) {
