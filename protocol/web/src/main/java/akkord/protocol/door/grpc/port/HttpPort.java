@@ -203,7 +203,7 @@ public final class HttpPort {
                 .ifPresent(one -> one.close("more than " + max + " connections have not authenticated"));
     }
 
-    @SuppressWarnings("unchecked") // what comes out of a BidiFlow is covariant, which only Scala can say
+    @SuppressWarnings("unchecked") // BidiFlow outputs are covariant, which only Scala can express
     private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> unencrypted() {
         return (BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>)
                 (BidiFlow<?, ?, ?, ?, ?>) TLSPlacebo.getInstance();

@@ -36,7 +36,7 @@ public enum RecordFormat {
             .with("key", Schema.TEXT)
             .optional("value", Schema.TEXT.orNull().meaning("base64")));
 
-    /** What {@link #writeFields} writes. */
+    /** The schema of {@link #writeFields}. */
     public static final Schema RECORD = Schema.OBJECT
             .with("topic", Schema.TEXT)
             .with("key", Schema.ANY)
