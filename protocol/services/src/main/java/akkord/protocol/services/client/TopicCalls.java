@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Looks up topics, offsets and records with a client's rights. A method that returns a stage fails the stage instead of throwing. */
+/** Topic and log lookups for the routes, with the caller's rights. No method throws; its stage fails instead. */
 public record TopicCalls(CallerServices services) {
 
     public static final Start EARLIEST =
@@ -125,7 +125,7 @@ public record TopicCalls(CallerServices services) {
         return new CallFailure(Status.Code.UNAVAILABLE, partition + " has no leader that answers now; try again");
     }
 
-    /** Leaves out the partitions whose leaders do not answer now. */
+    /** The log bounds of the partitions whose leaders respond. */
     public CompletionStage<Map<TopicPartition, Bounds>> bounds(Collection<TopicPartition> partitions) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
         for (TopicPartition partition : partitions) request.addPartitions(from(partition, LATEST));
@@ -155,8 +155,8 @@ public record TopicCalls(CallerServices services) {
     }
 
     /**
-     * The bounds of the partitions whose positions are out of range. A failed fetch gives one reason for all its partitions, and
-     * a new leader's high watermark may lag, so each candidate is confirmed by a fetch of its own.
+     * The bounds of the logs for which these positions are out of range. Checks each suspect separately, because a
+     * failed fetch reports one error for all partitions and a new leader's high watermark may lag.
      */
     public CompletionStage<Map<TopicPartition, Bounds>> outOfRange(Map<TopicPartition, Long> positions) {
         return bounds(positions.keySet()).thenCompose(all -> {

@@ -15,7 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Who a stream is in its share group, and what is asked of the coordinator in that name. Changed by its actor only. */
+/** A stream's identity in its share group, and its requests to the coordinator. Changed by its actor only. */
 final class QueueMembership {
 
     private static final String CLIENT = "grpc";
@@ -38,7 +38,7 @@ final class QueueMembership {
         this.beatAfter = retryAfter;
     }
 
-    /** What is wrong with what a member wants. */
+    /** Why the join request is invalid, or null. */
     static @Nullable Refusal problem(JoinConsumers join, MetadataImage image) {
         Refusal wrong = Membership.problem(join, image);
         if (wrong != null || join.getInstanceId().isEmpty()) return wrong;
@@ -67,25 +67,30 @@ final class QueueMembership {
 
     CompletionStage<ConsumerHeartbeatSeen> beat() {
         hasBeaten = true;
-        return say(epoch, isJoined() ? null : topics);
+        return sendHeartbeat(epoch, isJoined() ? null : topics);
     }
 
-    private CompletionStage<ConsumerHeartbeatSeen> say(int memberEpoch, @Nullable List<String> wanted) {
+    private CompletionStage<ConsumerHeartbeatSeen> sendHeartbeat(int memberEpoch, @Nullable List<String> wanted) {
         ShareHeartbeat beat = new ShareHeartbeat(memberId, memberEpoch, null, CLIENT, "/" + CLIENT, wanted);
         return groups.ask(group, replyTo -> new GroupCommand.ShareHeartbeat(beat, replyTo));
     }
 
-    /** @return why there is nothing more to say @param seen null: no coordinator has answered */
+    /**
+     * Applies a heartbeat response.
+     *
+     * @param seen null if the coordinator did not respond
+     * @return the error that ends the membership, or null
+     */
     @Nullable
-    Refusal heard(@Nullable ConsumerHeartbeatSeen seen) {
+    Refusal onHeartbeat(@Nullable ConsumerHeartbeatSeen seen) {
         beatAfter = retryAfter;
         if (seen == null) return null;
         Refusal why = seen.why();
         if (why != null) return refused(why);
         epoch = seen.memberEpoch();
         beatAfter = Duration.ofMillis(Math.max(1, seen.heartbeatIntervalMillis()));
-        List<TopicIdPartitions> told = seen.assignment();
-        if (told != null) assigned = told;
+        List<TopicIdPartitions> assignment = seen.assignment();
+        if (assignment != null) assigned = assignment;
         return null;
     }
 
@@ -100,8 +105,8 @@ final class QueueMembership {
         };
     }
 
-    /** Also when it has not heard yet that it is a member. */
+    /** Leaves the group, even if the response to the join has not arrived yet. */
     void leave() {
-        if (hasBeaten) say(ShareHeartbeat.LEAVES, null);
+        if (hasBeaten) sendHeartbeat(ShareHeartbeat.LEAVES, null);
     }
 }

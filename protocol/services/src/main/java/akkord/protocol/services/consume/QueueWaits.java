@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions in which there was nothing for a queue's member: new records are waited for at their leaders, what others
- * give up at their keepers. Each is in one wait of either kind at most. Changed by the member's actor only.
+ * Waits on the partitions that had no records for a queue member: at their leaders for new records, and at their
+ * keepers for released ones. A partition is in at most one wait of each kind. Changed by the member's actor only.
  */
 final class QueueWaits {
 
@@ -33,36 +33,37 @@ final class QueueWaits {
     private final MetadataCache metadata;
     private final QueueFetch fetch;
     private final Executor here;
-    private final Consumer<Runnable> inAMoment;
+    private final Consumer<Runnable> afterBackoff;
     private final Consumer<QueuePartition> ready;
     private final Duration atMost;
     private final Duration moment;
     private Set<QueuePartition> unarmed = new LinkedHashSet<>();
     private List<QueuePartition> resting = new ArrayList<>();
 
-    /** @param ready takes those whose turn comes again */
+    /** @param ready receives the partitions that are to be read again */
     QueueWaits(
             ConsumeContext context,
             QueueFetch fetch,
             Executor here,
-            Consumer<Runnable> inAMoment,
+            Consumer<Runnable> afterBackoff,
             Consumer<QueuePartition> ready) {
         this.shares = context.shares();
         this.metadata = context.metadata();
         this.fetch = fetch;
         this.here = here;
-        this.inAMoment = inAMoment;
+        this.afterBackoff = afterBackoff;
         this.ready = ready;
         this.atMost = context.settings().queueWaitMax();
         this.moment = context.settings().retryAfter();
     }
 
-    /** There is nothing now. */
+    /** Marks a partition that had no records as idle. */
     void idle(QueuePartition partition) {
         if (partition.turn == Turn.GONE) return;
-        // a wait that failed has made it forgotten; or others are always faster, or this node does not know who leads
-        if (partition.readable == null || ++partition.inVain > FetchWait.IN_VAIN_MAX) {
-            partition.inVain = 0;
+        // Back off if a failed wait cleared the range, or after many empty tries (other members are faster, or the
+        // leader is unknown).
+        if (partition.readable == null || ++partition.emptyTries > FetchWait.IN_VAIN_MAX) {
+            partition.emptyTries = 0;
             rest(partition);
             return;
         }
@@ -70,11 +71,11 @@ final class QueueWaits {
         unarmed.add(partition);
     }
 
-    /** It could not be read, or looking at it again at once would be in vain. */
+    /** Retries the partition after a backoff, because it failed or an immediate retry would find nothing. */
     void rest(QueuePartition partition) {
         if (partition.turn == Turn.GONE) return;
         partition.turn = Turn.RESTING;
-        if (resting.isEmpty()) inAMoment.accept(this::rested);
+        if (resting.isEmpty()) afterBackoff.accept(this::rested);
         resting.add(partition);
     }
 
@@ -89,12 +90,13 @@ final class QueueWaits {
         ready.accept(partition);
     }
 
-    /** Waits for those that have become idle. */
+    /** Starts the waits for partitions that have become idle. */
     void arm() {
         if (unarmed.isEmpty()) return;
         Set<QueuePartition> all = unarmed;
         unarmed = new LinkedHashSet<>();
-        // one fetch for each leader: one that asked several would go on at the others when it has an answer
+        // One fetch for each leader: a fetch across leaders would keep waiting at the others after the first
+        // response.
         Map<Integer, List<QueuePartition>> byLeader = new HashMap<>();
         for (QueuePartition each : all) {
             if (each.turn != Turn.IDLE) continue;
@@ -113,7 +115,7 @@ final class QueueWaits {
     private void await(QueuePartition partition) {
         partition.awaited = true;
         long began = System.nanoTime();
-        ReadableLog readable = Objects.requireNonNull(partition.readable, "an idle one has been asked");
+        ReadableLog readable = Objects.requireNonNull(partition.readable, "an idle partition has a readable range");
         shares.awaitAvailable(partition.key, readable, atMost)
                 .whenCompleteAsync(
                         (available, failure) -> {
@@ -125,7 +127,7 @@ final class QueueWaits {
                         here);
     }
 
-    /** Nobody can wait there now: it would be asked for over and over. */
+    /** Whether a wait ended so soon that repeating it would spin. */
     private boolean isEarly(long beganNanos) {
         return System.nanoTime() - beganNanos < moment.toNanos();
     }
@@ -147,7 +149,7 @@ final class QueueWaits {
         return partitions.stream().map(each -> each.name).toList();
     }
 
-    /** @param news null: some cannot be read */
+    /** @param news null if a partition cannot be read */
     private void onNews(
             List<QueuePartition> partitions, @Nullable Map<TopicPartition, ReadableLog> news, long beganNanos) {
         for (QueuePartition each : partitions) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answer after answer, each read only when the client has room for it. */
+/** A streaming fetch, which reads each response only when the client has demand. */
 final class FetchStreamCall {
 
     private final FetchReads reads;
@@ -53,7 +53,7 @@ final class FetchStreamCall {
             this.bytesMax = reads.bytesMax(request);
         }
 
-        /** The stream is over: nobody must wait for it any more. */
+        /** Releases the stream's turn, memory and wait. */
         void end() {
             ended = true;
             turn.complete(null);
@@ -74,7 +74,7 @@ final class FetchStreamCall {
         }
 
         CompletionStage<Optional<Pair<List<FetchPosition>, FetchResponse>>> next(List<FetchPosition> positions) {
-            // The client has taken the answer before.
+            // The client has taken the previous response.
             share.giveBack();
             wait.found();
             if (begun) return positions.isEmpty() ? over() : look(positions, List.of());
@@ -101,13 +101,13 @@ final class FetchStreamCall {
             all.addAll(refused);
             Refusal refusal = round.refusalOfAll();
             if (refusal != null) throw new RefusedException(refusal);
-            List<FetchPosition> goOn = new ArrayList<>(round.goOn());
+            List<FetchPosition> nextPositions = new ArrayList<>(round.nextPositions());
             // Each partition gets its turn to be the first, whose batches fill the answer.
-            if (goOn.size() > 1) Collections.rotate(goOn, -1);
+            if (nextPositions.size() > 1) Collections.rotate(nextPositions, -1);
             FetchResponse response = new FetchRound(all).response();
             round.countAsSent();
             share.keep(response);
-            return Pair.create(goOn, response);
+            return Pair.create(nextPositions, response);
         }
 
         private CompletionStage<Optional<Pair<List<FetchPosition>, FetchResponse>>> over() {

@@ -29,8 +29,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks through a partition that this node leads: a step at a time, on the threads kept for that, and only while its client has room
- * for what is found. It fails when this node does not lead any more; whoever asks goes on with the next leader.
+ * Searches a partition that this node leads, step by step on the query threads, and only while the client has demand.
+ * Fails when this node loses leadership; the caller continues at the next leader.
  */
 final class LocalQuery {
 
@@ -59,7 +59,7 @@ final class LocalQuery {
         this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
     }
 
-    /** @param request whose other partitions are left out */
+    /** @param request its other partitions are ignored */
     static Source<QueryResponse, NotUsed> source(
             QueryContext context,
             SpareTime spareTime,
@@ -94,9 +94,9 @@ final class LocalQuery {
         boolean unconfirmed = search == null && !local.lease().confirms(view);
         LogReader log = view.log();
         long readable = request.getUncommitted() ? view.highWatermark() : view.lastStableOffset();
-        boolean isToKnowMore =
+        boolean awaitsCommittedEnd =
                 !view.knowsCommittedEnd() || (request.getBelowIsCommitted() && readable < request.getBelowOffset());
-        if (log == null || unconfirmed || isToKnowMore || !view.topicId().equals(topicId))
+        if (log == null || unconfirmed || awaitsCommittedEnd || !view.topicId().equals(topicId))
             throw new RefusedException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "it is not known yet what is committed of " + partition + "; retry");
@@ -104,7 +104,7 @@ final class LocalQuery {
         search = known;
         SearchStep step = new SearchStep(context.settings().answerBytes(), left);
         long until = System.nanoTime() + context.settings().tellEvery().toNanos();
-        known.next(log, readable, step, new Turn(until)::goesOn);
+        known.next(log, readable, step, new Turn(until)::shouldContinue);
         left -= step.hits().size();
         return answer(log, known, step);
     }
@@ -127,7 +127,7 @@ final class LocalQuery {
                 context.settings().batchDecompressedBytesMax());
     }
 
-    /** Of a step: some pieces of the log, with room for others in between. */
+    /** One step's time slice: reads several pieces of the log, and yields to other work in between. */
     private final class Turn {
 
         private final long untilNanos;
@@ -137,7 +137,7 @@ final class LocalQuery {
             this.untilNanos = untilNanos;
         }
 
-        boolean goesOn() {
+        boolean shouldContinue() {
             try {
                 spareTime.worked(System.nanoTime() - sinceNanos);
             } catch (InterruptedException stopping) {

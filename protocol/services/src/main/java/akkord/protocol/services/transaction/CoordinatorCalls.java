@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks coordinators of transactional ids, and waits while they are busy with the end of the transaction before. */
+/** Sends requests to transaction coordinators, and retries while the previous transaction is still ending. */
 final class CoordinatorCalls {
 
     private final TransactionAccess coordinators;
@@ -28,31 +28,32 @@ final class CoordinatorCalls {
         this.settings = settings;
     }
 
-    /** @param why of an answer that is a refusal; fails with it */
+    /** @param why extracts a reply's refusal, with which the call fails */
     <R> CompletionStage<R> ask(
             String transactionalId,
             Function<R, @Nullable Refusal> why,
             Function<ActorRef<R>, TransactionCommand> command) {
-        return patiently(() -> coordinators.ask(transactionalId, command), why);
+        return withRetries(() -> coordinators.ask(transactionalId, command), why);
     }
 
-    /** The same of any question that may be put again. */
-    <R> CompletionStage<R> patiently(Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why) {
-        return patiently(question, why, SteadyTime.millis() + settings.busyMax().toMillis());
+    /** Retries any idempotent request on CONCURRENT_TRANSACTIONS, up to a deadline. */
+    <R> CompletionStage<R> withRetries(Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why) {
+        return withRetries(
+                question, why, SteadyTime.millis() + settings.busyMax().toMillis());
     }
 
-    private <R> CompletionStage<R> patiently(
+    private <R> CompletionStage<R> withRetries(
             Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why, long deadlineMillis) {
         return question.get().thenCompose(answer -> {
             Refusal refusal = why.apply(answer);
             if (refusal == null) return CompletableFuture.completedFuture(answer);
             if (refusal.code() != ErrorCode.CONCURRENT_TRANSACTIONS || SteadyTime.millis() >= deadlineMillis)
                 return CompletableFuture.failedFuture(new RefusedException(refusal));
-            return later(() -> patiently(question, why, deadlineMillis));
+            return later(() -> withRetries(question, why, deadlineMillis));
         });
     }
 
-    /** Completes when everybody has heard how the last transaction has ended, or that takes too long or is not known. */
+    /** Completes when the last transaction's outcome has reached all participants, or on a timeout or failure. */
     CompletionStage<Void> readable(String transactionalId) {
         long deadlineMillis = SteadyTime.millis() + settings.readableWithin().toMillis();
         return readable(transactionalId, deadlineMillis).exceptionally(unknown -> null);
@@ -63,9 +64,9 @@ final class CoordinatorCalls {
                 .<TransactionReply.Described>ask(transactionalId, TransactionCommand.Describe::new)
                 .thenCompose(described -> {
                     TransactionPhase phase = described.phase();
-                    boolean isTold =
+                    boolean hasEnded =
                             phase != TransactionPhase.PREPARE_COMMIT && phase != TransactionPhase.PREPARE_ABORT;
-                    return isTold || SteadyTime.millis() >= deadlineMillis
+                    return hasEnded || SteadyTime.millis() >= deadlineMillis
                             ? CompletableFuture.completedFuture(null)
                             : later(() -> readable(transactionalId, deadlineMillis));
                 });

@@ -37,13 +37,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** What is open in partitions, asked of their leaders: a transaction that its coordinator has forgotten shows only there. */
+/**
+ * Lists and aborts the open transactions in partitions, at their leaders. A transaction that its coordinator has
+ * forgotten shows only there.
+ */
 public final class OpenTransactions {
 
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
 
-    /** Its coordinator will have it end. */
-    private static final Set<TransactionPhase> LOOKED_AFTER =
+    /** The phases in which the coordinator will end the transaction. */
+    private static final Set<TransactionPhase> COORDINATED =
             EnumSet.of(TransactionPhase.ONGOING, TransactionPhase.PREPARE_COMMIT, TransactionPhase.PREPARE_ABORT);
 
     private final PeerPorts peers;
@@ -67,7 +70,7 @@ public final class OpenTransactions {
                 elsewhere.put(leader, in.toBuilder().setOnlyHere(true).build());
             else if (!in.getOnlyHere() || in.hasPartition()) leaders.partition(partition);
         }
-        CompletionStage<List<OpenTransaction>> all = lookedAfter(here);
+        CompletionStage<List<OpenTransaction>> all = withTransactionalIds(here);
         for (Map.Entry<NodeImage, ListOpenTransactionsRequest> node : elsewhere.entrySet())
             all = all.thenCombine(
                     at(node.getKey(), client -> client.listOpen(node.getValue())),
@@ -95,14 +98,17 @@ public final class OpenTransactions {
         return all;
     }
 
-    /** With the transactional ids; without one only what is still open after no coordinator has known of it. */
-    private CompletionStage<List<OpenTransaction>> lookedAfter(List<LocalPartition> partitions) {
+    /**
+     * The open transactions with their transactional ids. One that no coordinator knows is listed only if it is still
+     * open in a second check.
+     */
+    private CompletionStage<List<OpenTransaction>> withTransactionalIds(List<LocalPartition> partitions) {
         return open(partitions).thenCompose(found -> {
             if (found.isEmpty()) return CompletableFuture.completedFuture(found);
             return coordinators.list().thenCompose(known -> {
                 Map<Long, String> ids = new HashMap<>();
                 for (TransactionListing each : known)
-                    if (LOOKED_AFTER.contains(each.phase())) ids.put(each.producerId(), each.transactionalId());
+                    if (COORDINATED.contains(each.phase())) ids.put(each.producerId(), each.transactionalId());
                 List<OpenTransaction> named = found.stream()
                         .map(each -> each.toBuilder()
                                 .setTransactionalId(ids.getOrDefault(each.getProducerId(), ""))
@@ -165,7 +171,7 @@ public final class OpenTransactions {
                     leader,
                     client -> client.forceAbort(in.toBuilder().setOnlyHere(true).build()));
         LocalPartition local = leaders.partition(partition);
-        return lookedAfter(List.of(local)).thenCompose(open -> {
+        return withTransactionalIds(List.of(local)).thenCompose(open -> {
             OpenTransaction hanging = open.stream()
                     .filter(each -> each.getProducerId() == producerId)
                     .findFirst()
@@ -194,7 +200,7 @@ public final class OpenTransactions {
         });
     }
 
-    /** What that node refuses, the client is told as it stands. */
+    /** Calls another node. Its errors reach the client unchanged. */
     private <R> CompletionStage<R> at(NodeImage node, Function<TransactionsClient, CompletionStage<R>> question) {
         GrpcClientSettings settings = peers.of(node).withDeadline(ANSWER_WITHIN);
         TransactionsClient client = TransactionsClient.create(settings, peers.system());

@@ -17,13 +17,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one call writes in transactions. It can be written again without doubling anything, so that clients see nothing of a
- * leader that changes; and to each partition it goes in the order of the call. Any thread.
+ * Retries one call's transactional writes, which are idempotent, so that clients do not notice leader changes. Keeps
+ * the call's order for each partition. Thread-safe.
  */
 public final class RetriedAppends {
 
-    /** What passes: others lead or coordinate soon. */
-    private static final Set<ErrorCode> FOR_A_MOMENT = EnumSet.of(
+    /** Retriable errors: another leader or coordinator will take over soon. */
+    private static final Set<ErrorCode> RETRIABLE = EnumSet.of(
             ErrorCode.NOT_LEADER_OR_FOLLOWER,
             ErrorCode.LEADER_NOT_AVAILABLE,
             ErrorCode.FENCED_LEADER_EPOCH,
@@ -63,7 +63,7 @@ public final class RetriedAppends {
             long deadlineMillis,
             Supplier<CompletableFuture<AppendResult>> write) {
         if (!(answer instanceof NotAppended not)
-                || !FOR_A_MOMENT.contains(not.why().code())) return CompletableFuture.completedFuture(answer);
+                || !RETRIABLE.contains(not.why().code())) return CompletableFuture.completedFuture(answer);
         if (before != null)
             return before.thenCompose(first -> first instanceof NotAppended missing
                     ? CompletableFuture.completedFuture(behind(missing))

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /** Accepts connections on the ports of a door, limits and watches them all together, and ends them in an orderly way. */
 public final class Listener {
 
-    /** What the client id begins with of a node that follows another: its connections are not limited. */
+    /** The client id prefix of followers, whose connections are exempt from the limits. */
     public static final String FOLLOWERS_CLIENT_ID = "akkord-replica-";
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
@@ -76,13 +76,17 @@ public final class Listener {
                 settings.eventLoops(), new DefaultThreadFactory("akkord-kafka", true), transport.handlers());
     }
 
-    /** Fails with {@link java.io.IOException} when the address cannot be had. */
+    /** Fails with {@link java.io.IOException} if the address cannot be bound. */
     public static CompletionStage<Listener> bind(
             ListenerSettings settings, Services services, Transport transport, InetSocketAddress address) {
         return bind(settings, services, transport, List.of(new ListenerPort(address, ListenerSecurity.OPEN)));
     }
 
-    /** All of them, or none. @param ports the inter-broker listener first */
+    /**
+     * Binds all ports or none.
+     *
+     * @param ports the inter-broker listener first
+     */
     public static CompletionStage<Listener> bind(
             ListenerSettings settings, Services services, Transport transport, List<ListenerPort> ports) {
         Listener listener = new Listener(settings, services, transport);
@@ -201,7 +205,10 @@ public final class Listener {
 
     private record PartialRequest(Connection connection, long bytes, long idleNanos) {}
 
-    /** Those that nothing has come of for longest, until half of the memory is free; those that wait for it among them. */
+    /**
+     * Drops the longest-idle incomplete requests, including those that wait for memory, until half of that memory is
+     * free.
+     */
     private void dropStalledRequests(long now, long stalledNanos) {
         List<PartialRequest> longestIdleFirst = connections.stream()
                 .map(connection -> new PartialRequest(
@@ -222,7 +229,7 @@ public final class Listener {
         connections.forEach(connection -> connection.abortIfFrom(abandoned));
     }
 
-    /** The first port, also when any was asked for. */
+    /** The first port as bound, which resolves a requested port of 0. */
     public int port() {
         return ((InetSocketAddress) servers.get(0).localAddress()).getPort();
     }
@@ -235,7 +242,10 @@ public final class Listener {
         return Map.copyOf(connectionsByListener);
     }
 
-    /** Accepts and reads nothing more, answers what is under way, then ends; completes when all is closed. */
+    /**
+     * Stops accepting and reading, answers the requests in flight, then closes. Completes when all connections are
+     * closed.
+     */
     public CompletionStage<Void> close() {
         closing = true;
         servers.forEach(Channel::close);

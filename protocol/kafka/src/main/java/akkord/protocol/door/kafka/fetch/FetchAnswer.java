@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Makes the answer of a fetch out of what was read; in a session only of what is news. */
+/** Builds a Fetch response from a round's reads. An incremental response has only the changed partitions. */
 final class FetchAnswer {
 
     private static final int LEADER_FROM = 12;
@@ -24,7 +24,7 @@ final class FetchAnswer {
         this.current = current;
     }
 
-    /** Takes over the slices of {@code round}, also when it throws. */
+    /** Takes ownership of {@code round}'s slices, even if it throws. */
     void send(FetchRound round) {
         FetchResponseData response;
         try {
@@ -45,7 +45,7 @@ final class FetchAnswer {
             boolean news = session == null || read.target().isNews(read.data());
             if (plan.incremental() && !news) continue;
             if (session != null && hasRecords(read.data())) session.toTheEnd(read.target());
-            if (isLedElsewhere(read.data().errorCode())) tellLeader(response, read);
+            if (isLedElsewhere(read.data().errorCode())) addLeaderHint(response, read);
             read.target().key().topicIn(response).partitions().add(read.data());
         }
         return response;
@@ -59,8 +59,8 @@ final class FetchAnswer {
         return data.records() != null && data.records().sizeInBytes() > 0;
     }
 
-    /** Where the client should go instead (KIP-951). */
-    private void tellLeader(FetchResponseData response, FetchRound.Read read) {
+    /** Adds a leader hint (KIP-951). */
+    private void addLeaderHint(FetchResponseData response, FetchRound.Read read) {
         if (call.version() < LEADER_FROM) return;
         PartitionKey key = read.target().key();
         current.find(call.listener(), key.topic(), key.id(), key.partition()).ifPresent(leader -> {

@@ -19,10 +19,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicP
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A member by the consumer protocol (KIP-848) joins, is there, or leaves, and hears what it may read. */
+/** Handles ConsumerGroupHeartbeat (KIP-848): a member joins, stays alive or leaves, and receives its assignment. */
 final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGroupHeartbeatRequestData> {
 
-    /** Members choose their own ids from here on. */
+    /** The first version in which members generate their own ids. */
     private static final int OWN_ID_FROM = 1;
 
     private final GroupContext context;
@@ -63,24 +63,25 @@ final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGrou
                 .setErrorMessage(message));
     }
 
-    /** What no group could make sense of. */
+    /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(Call call, ConsumerGroupHeartbeatRequestData request) {
         boolean joins = request.memberEpoch() == ConsumerHeartbeat.JOINS;
-        if (request.memberId().isEmpty() && !(joins && call.version() < OWN_ID_FROM)) return "a member must say its id";
+        if (request.memberId().isEmpty() && !(joins && call.version() < OWN_ID_FROM))
+            return "the member id must not be empty";
         if (isEmpty(request.instanceId())) return "an instance id must not be empty";
         if (isEmpty(request.rackId())) return "a rack must not be empty";
         if (request.memberEpoch() < LEAVES_FOR_NOW) return "there is no member epoch " + request.memberEpoch();
         if (request.memberEpoch() == LEAVES_FOR_NOW && request.instanceId() == null)
-            return "only a member with an instance id can leave for now";
+            return "only a member with an instance id can leave temporarily";
         return joins ? joinProblem(request) : null;
     }
 
     private static @Nullable String joinProblem(ConsumerGroupHeartbeatRequestData request) {
-        if (request.rebalanceTimeoutMs() < 0) return "who joins must say its rebalance timeout";
+        if (request.rebalanceTimeoutMs() < 0) return "a joining member must send its rebalance timeout";
         if (request.topicPartitions() == null || !request.topicPartitions().isEmpty())
-            return "who joins has no partitions, and must say so";
+            return "a joining member must send an empty list of partitions";
         boolean subscribes = request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null;
-        return subscribes ? null : "who joins must say what it subscribes to";
+        return subscribes ? null : "a joining member must send its subscription";
     }
 
     private static boolean isEmpty(@Nullable String text) {

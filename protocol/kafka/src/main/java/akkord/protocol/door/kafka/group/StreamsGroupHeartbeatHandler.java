@@ -28,10 +28,10 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TopicPa
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a streams group (KIP-1071) joins, is there, or leaves, and hears what it is to run. */
+/** Handles StreamsGroupHeartbeat (KIP-1071): a member joins, stays alive or leaves, and receives its tasks. */
 final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupHeartbeatRequestData> {
 
-    /** Clients know more from here on. */
+    /** The first version with the status MISSING_CLIENT_TAGS and a 64-bit acceptable recovery lag. */
     private static final int KNOWS_TAGS_AND_LAG_FROM = 1;
 
     private final GroupContext context;
@@ -61,21 +61,21 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
                 .setStatus(List.of()));
     }
 
-    /** What no group could make sense of. */
+    /** Why the request is invalid for any group, or null. */
     private static @Nullable String problem(StreamsGroupHeartbeatRequestData request) {
         if (!Coordinators.isName(request.groupId(), true)) return "a group's name must not be empty or very long";
-        if (request.memberId().isBlank()) return "a member must say its id";
+        if (request.memberId().isBlank()) return "the member id must not be empty";
         if (isEmpty(request.instanceId())) return "an instance id must not be empty";
         if (isEmpty(request.rackId())) return "a rack must not be empty";
         if (request.memberEpoch() < LEAVES_FOR_NOW) return "there is no member epoch " + request.memberEpoch();
         if (request.memberEpoch() == LEAVES_FOR_NOW && request.instanceId() == null)
-            return "only a member with an instance id can leave for now";
+            return "only a member with an instance id can leave temporarily";
         if (request.memberEpoch() != JOINS)
-            return request.topology() == null ? null : "only who joins says its topology";
-        if (request.rebalanceTimeoutMs() < 0) return "who joins must say its rebalance timeout";
-        if (!runsNothing(request)) return "who joins runs nothing, and must say so";
+            return request.topology() == null ? null : "only a joining member may send a topology";
+        if (request.rebalanceTimeoutMs() < 0) return "a joining member must send its rebalance timeout";
+        if (!runsNothing(request)) return "a joining member must send empty lists of tasks";
         return request.topology() == null || request.topology().subtopologies().isEmpty()
-                ? "who joins must say its topology"
+                ? "a joining member must send its topology"
                 : null;
     }
 
@@ -134,7 +134,7 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
                 call.rights().subject());
     }
 
-    /** Null unless all three kinds are said. */
+    /** Null unless the request lists active, standby and warm-up tasks. */
     private static @Nullable Tasks owned(StreamsGroupHeartbeatRequestData request) {
         if (request.activeTasks() == null || request.standbyTasks() == null || request.warmupTasks() == null)
             return null;
@@ -148,17 +148,17 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
         return tasks;
     }
 
-    private static @Nullable Map<String, String> tags(@Nullable List<StreamsGroupHeartbeatRequestData.KeyValue> said) {
-        if (said == null) return null;
+    private static @Nullable Map<String, String> tags(@Nullable List<StreamsGroupHeartbeatRequestData.KeyValue> sent) {
+        if (sent == null) return null;
         Map<String, String> tags = new HashMap<>();
-        said.forEach(tag -> tags.put(tag.key(), tag.value()));
+        sent.forEach(tag -> tags.put(tag.key(), tag.value()));
         return tags;
     }
 
     private static @Nullable List<TaskOffset> offsets(
-            @Nullable List<StreamsGroupHeartbeatRequestData.TaskOffset> said) {
-        if (said == null) return null;
-        return said.stream()
+            @Nullable List<StreamsGroupHeartbeatRequestData.TaskOffset> sent) {
+        if (sent == null) return null;
+        return sent.stream()
                 .map(task -> new TaskOffset(task.subtopologyId(), task.partition(), task.offset()))
                 .toList();
     }

@@ -12,12 +12,12 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.CopartitionGroup;
 import org.jspecify.annotations.Nullable;
 
-/** Topologies of Kafka Streams as its clients say them, and as those hear them who look at a group. */
+/** Converts Kafka Streams topologies from heartbeat requests and to describe responses. */
 final class StreamsTopologies {
 
     private StreamsTopologies() {}
 
-    /** Why it cannot be understood; null: it can. */
+    /** Why the topology is invalid or unsupported, or null. */
     static @Nullable String problem(StreamsGroupHeartbeatRequestData.Topology topology) {
         for (StreamsGroupHeartbeatRequestData.Subtopology each : topology.subtopologies()) {
             if (!each.sourceTopicRegex().isEmpty())
@@ -43,19 +43,19 @@ final class StreamsTopologies {
                 topology.subtopologies().stream().map(StreamsTopologies::ours).toList());
     }
 
-    private static Subtopology ours(StreamsGroupHeartbeatRequestData.Subtopology said) {
+    private static Subtopology ours(StreamsGroupHeartbeatRequestData.Subtopology sent) {
         return new Subtopology(
-                said.subtopologyId(),
-                said.sourceTopics(),
-                said.repartitionSourceTopics().stream()
+                sent.subtopologyId(),
+                sent.sourceTopics(),
+                sent.repartitionSourceTopics().stream()
                         .map(StreamsTopologies::ours)
                         .toList(),
-                said.repartitionSinkTopics(),
-                said.stateChangelogTopics().stream()
+                sent.repartitionSinkTopics(),
+                sent.stateChangelogTopics().stream()
                         .map(StreamsTopologies::ours)
                         .toList(),
-                said.copartitionGroups().stream()
-                        .map(group -> together(said, group))
+                sent.copartitionGroups().stream()
+                        .map(group -> together(sent, group))
                         .toList());
     }
 

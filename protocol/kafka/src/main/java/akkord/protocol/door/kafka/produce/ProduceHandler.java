@@ -19,8 +19,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands record batches, which stay where the socket wrote them, to the partitions. What is inside a batch is
- * checked by its partition; here only what the protocol says about one request.
+ * Passes record batches to their partitions without copying them. Checks only the protocol's rules for the request; the
+ * partition validates a batch's contents.
  */
 final class ProduceHandler implements RequestHandler<ProduceRequestData> {
 
@@ -84,7 +84,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
             batch.refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce version 7 or newer");
             return;
         }
-        String numbering = ProducersNumbering.problem(call, batch.bytes());
+        String numbering = OffsetDeltaCheck.problem(call, batch.bytes());
         if (numbering != null) batch.refuse(Errors.INVALID_RECORD, numbering);
         else route.send(call, batch);
     }
@@ -98,7 +98,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
         };
     }
 
-    /** @param problem null: that is the number of acks */
+    /** @param problem null if the acks value is the problem */
     private void refuseAll(
             Call call,
             ProduceRequestData request,

@@ -27,15 +27,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The fetchers of a node, all in one event loop; its thread begins with the first follower. They keep a connection to whoever
- * may lead next, too: so a new leader's first followers need not find it while producers wait for them.
+ * A node's replica fetchers, all on one event loop, whose thread starts with the first follower. They also keep
+ * connections to the possible next leaders, so that producers do not wait for followers to connect after an election.
  */
 public final class KafkaReplicaFetchers implements ReplicaFetchers {
 
     private static final long CLOSE_SECONDS_MAX = 2;
 
-    /** Changes come in crowds, and who may lead next is asked for when a leader goes, not before. */
-    private static final long LOOK_AROUND_MILLIS = 1000;
+    /** Debounces metadata changes, which come in bursts. The standby connections are needed only when a leader goes. */
+    private static final long STANDBY_REFRESH_MILLIS = 1000;
 
     private final EventLoopGroup group;
     private final EventLoop loop;
@@ -43,14 +43,14 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
     private final Map<TopicPartition, FollowedPartition> followers = new HashMap<>();
     private final Map<Integer, LeaderLink> links = new HashMap<>();
     private volatile boolean follows;
-    private boolean looksAround;
+    private boolean standbyRefreshScheduled;
 
     /** @param metadata tells where the leaders' nodes are, and the epoch of this node */
     public KafkaReplicaFetchers(ReplicaFetchSettings settings, int nodeId, MetadataCache metadata) {
         this(settings, nodeId, metadata, ListenerSecurity.OPEN, MemoryBudget.unlimited());
     }
 
-    /** @param interBroker this node's listener for followers; those of the others are taken to be like it */
+    /** @param interBroker this node's inter-broker listener; the other nodes' are assumed to have the same security */
     public KafkaReplicaFetchers(
             ReplicaFetchSettings settings,
             int nodeId,
@@ -77,9 +77,9 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         inLoop(() -> unfollowInLoop(partition));
     }
 
-    /** Others may lead next now. Any thread. */
+    /** Schedules a refresh of the standby connections. Any thread. */
     public void imageChanged() {
-        if (follows) inLoop(this::lookAroundSoon);
+        if (follows) inLoop(this::scheduleStandbyRefresh);
     }
 
     /** Resets the connections to an address that a node has left. Any thread. */
@@ -87,14 +87,14 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         inLoop(() -> List.copyOf(links.values()).forEach(link -> link.disconnect(abandoned)));
     }
 
-    private void lookAroundSoon() {
-        if (looksAround) return;
-        looksAround = true;
-        loop.schedule(this::lookAround, LOOK_AROUND_MILLIS, TimeUnit.MILLISECONDS);
+    private void scheduleStandbyRefresh() {
+        if (standbyRefreshScheduled) return;
+        standbyRefreshScheduled = true;
+        loop.schedule(this::refreshStandbys, STANDBY_REFRESH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void lookAround() {
-        looksAround = false;
+    private void refreshStandbys() {
+        standbyRefreshScheduled = false;
         Set<Integer> next = environment.mayLead(followers.keySet());
         links.entrySet().removeIf(link -> {
             boolean unused = link.getValue().isEmpty() && !next.contains(link.getKey());
@@ -108,10 +108,10 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         return links.computeIfAbsent(node, id -> new LeaderLink(environment, id, this::lostUnused));
     }
 
-    /** Whether there is anybody still to connect to, is seen when there is time. */
+    /** Removes a standby link that lost its connection. The next refresh reconnects if it is still needed. */
     private void lostUnused(int node) {
         links.remove(node);
-        lookAroundSoon();
+        scheduleStandbyRefresh();
     }
 
     private void unfollowInLoop(TopicPartition partition) {
@@ -137,7 +137,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         }
         FollowedPartition known = followers.get(partition);
         if (known != null && isSame(known, topicId, from, replica)) {
-            goOn(known, from);
+            resume(known, from);
             return;
         }
         if (known != null) leave(known);
@@ -145,7 +145,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         followers.put(partition, follower);
         link(from.leader()).follow(follower);
         follows = true;
-        lookAroundSoon();
+        scheduleStandbyRefresh();
     }
 
     private static boolean isSame(
@@ -155,8 +155,8 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
                 && known.replica().equals(replica);
     }
 
-    /** What is asked already need not be asked again: its leader still knows. */
-    private void goOn(FollowedPartition follower, FetchPosition from) {
+    /** Moves the follower to {@code from}, unless the leader already has that position. */
+    private void resume(FollowedPartition follower, FetchPosition from) {
         boolean asked = follower.stage() == FollowedPartition.Stage.ASKED
                 && follower.position().equals(from);
         boolean sameEpoch = follower.position().leaderEpoch() == from.leaderEpoch();
@@ -175,10 +175,10 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
         if (!link.isEmpty()) return;
         links.remove(leader);
         link.end();
-        lookAroundSoon();
+        scheduleStandbyRefresh();
     }
 
-    /** Closes all connections; what is followed later is not fetched. */
+    /** Closes all connections. Later calls of {@link #follow} have no effect. */
     public CompletionStage<Void> close() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         inLoop(() -> {

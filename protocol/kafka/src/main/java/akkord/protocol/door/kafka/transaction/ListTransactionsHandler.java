@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Lists the transactional ids that this node coordinates: clients ask all nodes. */
 final class ListTransactionsHandler implements RequestHandler<ListTransactionsRequestData> {
 
-    /** Also the one through which Kafka's own coordinator passes when it fences a producer; nothing is ever in it here. */
+    /** The valid state filters. Includes Kafka's PrepareEpochFence, which no transaction has here. */
     private static final Set<String> STATES = Stream.concat(
                     Arrays.stream(TransactionPhase.values()).map(TransactionPhase::text),
                     Stream.of("PrepareEpochFence"))
@@ -45,7 +45,7 @@ final class ListTransactionsHandler implements RequestHandler<ListTransactionsRe
         Set<String> unknown = new LinkedHashSet<>(request.stateFilters());
         unknown.removeAll(STATES);
         context.transactions().listHere().whenComplete((listed, failure) -> {
-            // the one error after which clients ask again
+            // the only error on which clients retry
             if (failure != null) refuse(call, Errors.COORDINATOR_LOAD_IN_PROGRESS);
             else
                 call.answer(new ListTransactionsResponseData()
@@ -67,12 +67,12 @@ final class ListTransactionsHandler implements RequestHandler<ListTransactionsRe
         return each -> each.phase() != TransactionPhase.DEAD
                 && (states.isEmpty() || states.contains(each.phase().text()))
                 && (producers.isEmpty() || producers.contains(each.producerId()))
-                && (longerThanMillis < 0 || hasTaken(each, now) > longerThanMillis)
+                && (longerThanMillis < 0 || openMillis(each, now) > longerThanMillis)
                 && names.test(each.transactionalId());
     }
 
     /** How long its transaction is open; -1 if none is. */
-    private static long hasTaken(TransactionListing each, long nowMillis) {
+    private static long openMillis(TransactionListing each, long nowMillis) {
         return each.startMillis() < 0 ? -1 : nowMillis - each.startMillis();
     }
 

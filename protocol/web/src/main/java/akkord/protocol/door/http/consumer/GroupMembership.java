@@ -27,22 +27,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An instance as a member of its group, from one join to its end. It sets the instance's partitions, and is used in its turns.
+ * An instance's membership in its group, from one join to its end. Sets the instance's partitions, and is used only in
+ * the instance's turns.
  *
- * <p>When the group rebalances while records are given out and not committed, the partitions are kept until the client commits or
- * asks for more, or the group waits no longer. So a client that keeps asking shares no record with another.
+ * <p>If the group rebalances while delivered records are uncommitted, the partitions are kept until the client commits
+ * or polls, or the group stops waiting. So a client that keeps polling shares no record with another.
  */
 final class GroupMembership {
 
-    /** A commit is awaited in its turn, so there is at most one, beside the join and a release. */
-    private static final int SAID_MAX = 8;
+    /** The request queue's size. Commits are awaited, so at most one is queued, besides the join and a release. */
+    private static final int REQUESTS_MAX = 8;
 
     private final Set<String> topics;
     private final ConsumerPositions positions;
-    /** Otherwise the instance looks up the committed offsets and applies its own reset. */
+    /**
+     * Whether assignments carry the positions. Otherwise the instance looks up the committed offsets and applies its
+     * own reset.
+     */
     private final boolean setsPositions;
 
-    private final BoundedSourceQueue<ConsumeRequest> said;
+    private final BoundedSourceQueue<ConsumeRequest> requests;
     private final SharedKillSwitch leaving = KillSwitches.shared("member");
     private final CompletableFuture<HttpError> end = new CompletableFuture<>();
     private volatile CompletableFuture<String> commit = completedFuture("");
@@ -61,11 +65,11 @@ final class GroupMembership {
         this.topics = topics;
         this.positions = positions;
         this.setsPositions = options.reset().isAnEnd();
-        var source = Source.<ConsumeRequest>queue(SAID_MAX)
+        var source = Source.<ConsumeRequest>queue(REQUESTS_MAX)
                 .via(leaving.<ConsumeRequest>flow())
                 .preMaterialize(system);
-        said = source.first();
-        say(ConsumeRequest.newBuilder()
+        requests = source.first();
+        send(ConsumeRequest.newBuilder()
                 .setJoin(JoinConsumers.newBuilder()
                         .setGroup(options.group())
                         .addAllTopics(topics)
@@ -80,7 +84,7 @@ final class GroupMembership {
                         response -> {
                             if (response.hasCommitted())
                                 commit.complete(response.getCommitted().getRefusal());
-                            else turns.run(() -> hear(response));
+                            else turns.run(() -> onResponse(response));
                         },
                         system)
                 .whenComplete((done, failure) -> {
@@ -96,7 +100,7 @@ final class GroupMembership {
         return topics;
     }
 
-    /** Why it is a member no more. */
+    /** Why the membership has ended; empty while it lasts. */
     Optional<HttpError> end() {
         return end.isDone() ? Optional.of(end.join()) : Optional.empty();
     }
@@ -118,7 +122,7 @@ final class GroupMembership {
         CompletableFuture<String> answer = new CompletableFuture<>();
         commit = answer;
         end().ifPresent(answer::completeExceptionally);
-        say(ConsumeRequest.newBuilder().setCommit(request));
+        send(ConsumeRequest.newBuilder().setCommit(request));
         return answer.thenAccept(refusal -> {
             if (!refusal.isEmpty()) throw new HttpError(40903, "the offsets are not committed: " + refusal);
             positions.committed(offsets);
@@ -126,7 +130,7 @@ final class GroupMembership {
         });
     }
 
-    /** The client asks for more records, so it has committed what it means to. */
+    /** Called when the client polls again, which implies that it has committed all that it intends to. */
     void polled() {
         releaseIfRevoked();
         hasLostPositions = false;
@@ -138,7 +142,7 @@ final class GroupMembership {
         return end.thenRun(() -> {});
     }
 
-    private void hear(ConsumeResponse response) {
+    private void onResponse(ConsumeResponse response) {
         if (hasLeft) return;
         if (response.hasAssigned()) assigned(response.getAssigned());
         else if (response.hasRevoked()) {
@@ -165,11 +169,11 @@ final class GroupMembership {
         if (!isRevoked) return;
         isRevoked = false;
         positions.assign(List.of());
-        say(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
+        send(ConsumeRequest.newBuilder().setReleased(Released.getDefaultInstance()));
     }
 
-    /** A stream that takes nothing any more is about to end, and will say why. */
-    private void say(ConsumeRequest.Builder request) {
-        said.offer(request.build());
+    /** Ignores a rejected offer: the stream is then about to end and will report why. */
+    private void send(ConsumeRequest.Builder request) {
+        requests.offer(request.build());
     }
 }
