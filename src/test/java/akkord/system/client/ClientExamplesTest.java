@@ -59,7 +59,7 @@ class ClientExamplesTest {
             assertThat(jar.stream().filter(entry -> !entry.isDirectory()).map(JarEntry::getName))
                     .allMatch(
                             name -> name.matches(
-                                    "META-INF/.*|akkord/(client|sharding/client|protocol/grpc/v1)/.*\\.class|.*package-info.class"));
+                                    "META-INF/.*|akkord/(client|sharding/client|protocol/grpc/v1|protocol/security/pem)/.*\\.class|.*/config/TextFile.class|.*package-info.class"));
         }
     }
 

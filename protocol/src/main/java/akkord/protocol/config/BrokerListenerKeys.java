@@ -132,7 +132,7 @@ final class BrokerListenerKeys {
                                 "sasl.oauthbearer.jwks.endpoint.refresh.ms",
                                 LONG,
                                 "3600000",
-                                "Milliseconds for which those keys are kept, unless the answer says how long.")
+                                "Milliseconds for which those keys are kept.")
                         .atLeast(1),
                 key(
                                 "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms",

@@ -40,7 +40,7 @@ public final class PendingLogins {
     }
 
     private static void close(Channel channel, String why) {
-        LOG.info("closing the Kafka connection of {}: {}", channel.remoteAddress(), why);
+        LOG.info("closing the connection of {}: {}", channel.remoteAddress(), why);
         channel.close();
     }
 }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             "and the journal a majority of its voters.",
             "",
             "Example:",
-            "  until akkord cluster can-stop 3; do sleep 5; done"
+            "  akkord cluster can-stop 3 && akkord stop --data /var/lib/akkord"
         })
 final class ClusterCanStopCommand implements Callable<Integer> {
 

@@ -31,8 +31,10 @@ final class OffsetFetchHandler implements RequestHandler<OffsetFetchRequestData>
     @Override
     public void handle(Call call, OffsetFetchRequestData request) {
         boolean byId = call.version() >= TOPIC_IDS_FROM;
-        List<OffsetFetchRequestGroup> asked =
-                call.version() >= SEVERAL_FROM ? request.groups() : List.of(single(request));
+        // A group that is repeated is answered once: each copy could ask for all of its offsets.
+        List<OffsetFetchRequestGroup> asked = call.version() >= SEVERAL_FROM
+                ? request.groups().stream().distinct().toList()
+                : List.of(single(request));
         List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
         for (OffsetFetchRequestGroup group : asked)
             answers.add(offsets.of(group, request.requireStable(), byId).toCompletableFuture());
