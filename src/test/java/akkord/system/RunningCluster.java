@@ -235,7 +235,7 @@ final class RunningCluster implements AutoCloseable {
     /** Lets the operating system stop or continue it: {@code STOP}, {@code CONT}. */
     static void signal(RunningNode node, String signal) {
         try {
-            Process kill = new ProcessBuilder("kill", "-" + signal, "" + node.pid())
+            Process kill = new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + node.pid())
                     .inheritIO()
                     .start();
             if (kill.waitFor() != 0) throw new AssertionError("kill -" + signal + " failed");
