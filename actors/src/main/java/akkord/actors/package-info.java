@@ -1,8 +1,8 @@
 /**
- * What behaves. Each behaviour is a pure core (rules: no Akka, no I/O, no clock) and an actor shell that runs
- * what the core decides: {@code partition} is one replica of one partition, {@code controller} the cluster's
- * memory of topics and leaders. Actors here know the log and the protocol; where they live, who starts
- * them and which node they are on is decided above, in {@code sharding}.
+ * The node's actors. Each consists of a pure core (rules without Akka, I/O or a clock) and an actor shell that carries
+ * out the core's decisions. For example, {@code partition} is one replica of one partition, and {@code controller}
+ * keeps the cluster's topics and leaders. The actors depend on the log and the protocol; {@code sharding} starts them
+ * and places them on nodes.
  */
 @NullMarked
 package akkord.actors;

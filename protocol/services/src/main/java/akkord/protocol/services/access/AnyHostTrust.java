@@ -9,8 +9,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Checks a chain, but not whose host it is for: an empty {@code ssl.endpoint.identification.algorithm}. grpc-java switches that check
- * on in every engine, so the authorities are not shown the engine.
+ * Validates a certificate chain without verifying the host name, for an empty {@code
+ * ssl.endpoint.identification.algorithm}. grpc-java enables host name verification in every engine, so the engine is
+ * not passed to the delegate.
  */
 final class AnyHostTrust extends X509ExtendedTrustManager {
     private final X509TrustManager authorities;

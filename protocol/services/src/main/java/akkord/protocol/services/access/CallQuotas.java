@@ -13,21 +13,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What one call counts against its client's quotas. Pauses are in nanoseconds. */
+/** Counts one call against its client's quotas. Pauses are in nanoseconds. */
 record CallQuotas(MethodRow row, Login login, GuardContext context) {
-    /** Checks of health are never held up. */
+    /** Whether quotas apply to this call. Health checks are never throttled. */
     boolean apply() {
         return context.quotas().concerns(login.caller()) && row.audience() != MethodRow.Audience.ANYBODY;
     }
 
-    /** For what the client has used so far, in this call and others. */
+    /** The throttle time for the client's usage so far, in this call and others. */
     long pause() {
         if (!apply()) return 0;
         QuotaKind kind = row.quota();
         return Math.max(use(QuotaKind.REQUEST_PERCENTAGE, 0), kind == null ? 0 : use(kind, 0));
     }
 
-    /** As {@link #pause}; refuses a call that would hold its request in memory for too long. */
+    /** As {@link #pause}, but refuses the call if the pause would keep its request in memory for too long. */
     long pauseOrRefuse() {
         long pause = pause();
         if (pause <= context.quotaWaitMax().toNanos()) return pause;
@@ -59,7 +59,7 @@ record CallQuotas(MethodRow row, Login login, GuardContext context) {
         }
     }
 
-    /** Makes a single call after its pause, and counts it. Partitions count only when they were changed. */
+    /** Runs a unary call after its pause, and counts it. Partition mutations count only if the call succeeds. */
     CompletionStage<Message> throttled(Message request, Function<Message, CompletionStage<Message>> method) {
         if (!apply()) return method.apply(request);
         long pause = pauseOrRefuse();

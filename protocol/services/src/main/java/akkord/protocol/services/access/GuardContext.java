@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * What calls are checked against.
+ * The ACLs, quotas and metadata that calls are checked against.
  *
- * @param recheckInterval how often a stream in which nothing moves looks at its rights and its pause
- * @param quotaWaitMax a single call that would have to wait longer for its quota is refused
+ * <p>
+ *
+ * @param recheckInterval how often an idle stream rechecks its rights and its pause
+ * @param quotaWaitMax a unary call that would have to wait longer for its quota is refused
  */
 public record GuardContext(
         Authorizer authorizer,

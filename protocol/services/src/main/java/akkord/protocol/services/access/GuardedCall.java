@@ -16,10 +16,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call under its method's row: every request is checked, every answer filtered, and both are counted.
+ * Applies a {@link MethodRow} to one call: checks every request, filters every response, and counts both against
+ * quotas.
  *
- * <p>A stream that reads lives on its first request, so that is checked again whenever users or ACLs have changed. A stream that
- * writes is checked request by request; when one is refused, those before it are still answered.
+ * <p>A reading stream is authorized by its first request, which is checked again whenever users or ACLs have changed. A
+ * writing stream is checked request by request; when one is refused, the earlier ones still get their responses.
  */
 final class GuardedCall {
     private final MethodRow row;
@@ -49,7 +50,7 @@ final class GuardedCall {
         });
     }
 
-    /** It may have waited long for its records. */
+    /** Checks the rights again, because a fetch may have waited long for its records. */
     private void recheckFetch() {
         if (row.quota() == QuotaKind.CONSUMER_BYTE_RATE) recheck();
     }
@@ -70,7 +71,7 @@ final class GuardedCall {
         return new StreamGate(this, side, context.recheckInterval());
     }
 
-    /** What of a stream's message goes on; throws to refuse the call. */
+    /** Returns the permitted part of a stream's message, or null to drop the message. Throws to refuse the call. */
     @Nullable
     Message pass(StreamGate.Side side, Message message) {
         if (side == StreamGate.Side.ACKNOWLEDGEMENTS) return message;
@@ -89,7 +90,7 @@ final class GuardedCall {
         return side == (writes ? StreamGate.Side.REQUESTS : StreamGate.Side.ANSWERS) ? quotas.pause() : 0;
     }
 
-    /** Throws if the call may not go on. */
+    /** Throws if the login has expired or the client has lost its rights to the call. */
     void recheck() {
         login.verify();
         Grant last = grant;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
-/** Connections to the gRPC ports of other nodes, one to each, kept for as long as it is the same process. Any thread. */
+/** Caches one gRPC client for each other node, and replaces it when that node restarts. Any thread. */
 public final class PeerClients<C extends AkkaGrpcClient> {
 
     private final PeerPorts ports;
@@ -20,7 +20,7 @@ public final class PeerClients<C extends AkkaGrpcClient> {
 
     private record Peer<C>(NodeImage node, C client) {}
 
-    /** @param channel what is special about these connections */
+    /** @param channel applies additional channel settings */
     public PeerClients(
             PeerPorts ports,
             BiFunction<GrpcClientSettings, ClassicActorSystemProvider, C> create,

@@ -22,12 +22,13 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * How this node calls the gRPC ports of the others: encrypted as its own is, and as a node. The other node checks no rights and counts
- * nothing, so whatever is passed on for a client must have come through {@link GuardedServices} here.
+ * Client settings for the gRPC ports of other nodes: with the TLS of this node's port, and authenticated as a node. The
+ * other node checks no rights and counts no quotas, so a forwarded client request must have passed {@link
+ * GuardedServices} on this node.
  */
 public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
 
-    /** The header by which a node shows a token of the cluster's secret. */
+    /** The header in which a node sends a token derived from the cluster's secret. */
     public static final String NODE_HEADER = "akkord-node";
 
     private static final long PING_EVERY_SECONDS = 10;
@@ -37,7 +38,7 @@ public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
         return of(node, channel -> channel);
     }
 
-    /** @param special what these connections need besides */
+    /** @param special applies additional channel settings */
     public GrpcClientSettings of(NodeImage node, UnaryOperator<NettyChannelBuilder> special) {
         String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
         return GrpcClientSettings.usingServiceDiscovery(host, new NodeDiscovery(node), system)
@@ -47,7 +48,7 @@ public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
                 .withChannelBuilderOverrides(channel -> special.apply(prepared(channel)));
     }
 
-    /** Pings notice that nobody answers there any more though none has said so. */
+    /** Adds TLS, and keep-alive pings that detect a peer that died without closing the connection. */
     private NettyChannelBuilder prepared(NettyChannelBuilder channel) {
         security.listener().tls().ifPresent(tls -> channel.negotiationType(NegotiationType.TLS)
                 .sslContext(new RenewedClientTls(tls)));

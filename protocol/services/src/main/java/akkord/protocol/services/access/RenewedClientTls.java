@@ -16,7 +16,9 @@ import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/** TLS for a channel to another node. A channel outlives its connections, so each new one takes the keys that are the newest then. */
+/**
+ * TLS for a channel to another node. A channel outlives its connections, so each new connection uses the current keys.
+ */
 final class RenewedClientTls extends SslContext {
     private final TlsContexts tls;
     private final SslContext first;
@@ -65,7 +67,7 @@ final class RenewedClientTls extends SslContext {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // and yet abstract
+    @SuppressWarnings("deprecation") // deprecated, but abstract in SslContext
     public io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return first.applicationProtocolNegotiator();
     }

@@ -13,17 +13,17 @@ import com.google.protobuf.Message;
 import java.time.Duration;
 
 /**
- * Where one direction of a stream passes its {@link GuardedCall}. It holds no message: a pause is a later demand, so the bounds of
- * memory before and behind it stay as they are.
+ * Passes one direction of a stream through its {@link GuardedCall}. It buffers no message: it throttles by delaying
+ * demand, so the memory bounds upstream and downstream still hold.
  */
 final class StreamGate extends GraphStage<FlowShape<Message, Message>> {
-    /** They differ in what a refusal does. */
+    /** The role of the gated messages, which decides how a refusal ends the stream. */
     enum Side {
-        /** End as if the client had said all. */
+        /** A refusal completes the stream, as if the client had sent its last request. */
         REQUESTS,
-        /** Fail at once. */
+        /** A refusal fails the stream at once. */
         ANSWERS,
-        /** Fail behind the last one. */
+        /** A refusal fails the stream after the last acknowledgement. */
         ACKNOWLEDGEMENTS
     }
 

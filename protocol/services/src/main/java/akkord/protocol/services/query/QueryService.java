@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 /** The gRPC service {@code Query}: searches each partition and merges the results into one stream. */
 public final class QueryService implements Query {
 
-    /** What an unpaged merge may hold for each partition: two records of the default maximum size. */
+    /** The memory that an unpaged merge may hold for each partition: two records of the default maximum size. */
     private static final long SORTED_PARTITION_BYTES = 2 << 20;
 
     private final QueryContext context;

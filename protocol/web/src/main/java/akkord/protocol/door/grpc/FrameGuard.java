@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Watches over the bytes of one request: refuses a message by its announced length before any of it is kept, and
- * decompresses compressed ones itself, with the same bound, so that nothing behind it has to. Used by one stream.
+ * Validates the frames of one request. Refuses a message by its announced length before buffering any of it, and
+ * decompresses messages within the same limit, so later stages see only uncompressed frames. Used by one stream.
  */
 final class FrameGuard implements FrameGuardStage.Guard {
 
@@ -31,7 +31,9 @@ final class FrameGuard implements FrameGuardStage.Guard {
     }
 
     /**
-     * What may pass of {@code chunk} and of what was kept before it: uncompressed frames.
+     * Returns the uncompressed frame bytes that are available from {@code chunk} and from earlier buffered input.
+     *
+     * <p>
      *
      * @throws StatusRuntimeException the request is refused
      */

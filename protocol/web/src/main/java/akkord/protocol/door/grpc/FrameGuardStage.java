@@ -13,19 +13,19 @@ import io.grpc.StatusRuntimeException;
 import java.util.function.Supplier;
 
 /**
- * Sends a request's bytes through a guard. When that refuses, the call fails with its status, and what the client
- * still sends is thrown away up to a bound: cutting it off at once would reset the stream, and the client would
- * see the reset instead of the status.
+ * Sends a request's bytes through a guard. If the guard refuses, the call fails with the guard's status, and the rest
+ * of the request is discarded up to a limit. Cancelling at once would reset the stream, and the client would see the
+ * reset instead of the status.
  */
 final class FrameGuardStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
-    /** What watches over one request's bytes; both throw a StatusRuntimeException to refuse it. */
+    /** Validates one request's bytes. Both methods throw a StatusRuntimeException to refuse the request. */
     interface Guard {
 
-        /** What may pass of {@code chunk}. */
+        /** Returns the bytes to emit for {@code chunk}. */
         ByteString pass(ByteString chunk);
 
-        /** The client has sent all of it. */
+        /** Called when the client has sent the whole request. */
         default void end() {}
     }
 
@@ -77,7 +77,7 @@ final class FrameGuardStage extends GraphStage<FlowShape<ByteString, ByteString>
                     pull(in);
                 }
 
-                /** Whoever reads the messages may refuse one before the client has sent the end. */
+                /** The service may refuse a message before the client has finished the request. */
                 @Override
                 public void onDownstreamFinish(Throwable cause) {
                     drain(ByteString.emptyByteString());

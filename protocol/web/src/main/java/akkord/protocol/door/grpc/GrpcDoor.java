@@ -60,7 +60,7 @@ public final class GrpcDoor {
         return new GrpcDoor(services, host, port);
     }
 
-    /** Logs in the requests of plain HTTP on this port. */
+    /** Authenticates the plain HTTP requests on this port. */
     public PortAccess access() {
         return requests;
     }

@@ -36,7 +36,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class GuardedRequests implements PortAccess {
     private static final String ENCODING = "grpc-encoding";
-    /** For the methods that take no credentials. */
+    /** The message size limit of the methods that take no credentials. */
     private static final int STRANGERS_MESSAGE_BYTES_MAX = 4096;
 
     /** Answered at once, also when the memory budget is used up. */

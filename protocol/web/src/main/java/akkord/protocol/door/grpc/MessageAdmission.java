@@ -29,7 +29,7 @@ final class MessageAdmission {
     private final @Nullable MethodDescriptor method;
     private final long elementsMax;
     private final boolean isProduce;
-    /** Of produce requests without a response yet, oldest first. */
+    /** The reserved bytes of each produce request that has no response yet, oldest first. */
     private final Queue<Long> reservations = new ConcurrentLinkedQueue<>();
 
     private long keptBytes;
@@ -73,7 +73,7 @@ final class MessageAdmission {
         });
     }
 
-    /** A call keeps its latest message. */
+    /** Replaces the reservation for the call's previous message, since a call holds only its latest one. */
     private void keep(long bytes) {
         exchange.call().release(keptBytes);
         keptBytes = 0;

@@ -59,7 +59,7 @@ final class MessageFrames extends GraphStage<FlowShape<ByteString, ByteString>> 
         private Phase phase = Phase.PREFIX;
         private ByteString buffer = ByteString.emptyByteString();
         private int frameBytes;
-        /** Of this frame, the bytes that no longer count as HTTP/2's buffers. */
+        /** The bytes of this frame that no longer count as buffered by HTTP/2. */
         private int readBytes;
 
         private boolean awaitsClient;

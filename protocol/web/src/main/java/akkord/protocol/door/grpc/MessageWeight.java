@@ -14,7 +14,7 @@ final class MessageWeight {
     /** A record's objects, its place in the batch, and its position in the response. */
     static final long ELEMENT_BYTES = 200;
 
-    /** As decoded values, and as a batch. */
+    /** A message is held as decoded values and as a batch. */
     private static final long COPIES = 2;
 
     private static final int DEPTH_MAX = 16;
@@ -23,13 +23,13 @@ final class MessageWeight {
 
     private MessageWeight() {}
 
-    /** Nested messages, repeated values and unknown fields. Of a malformed message, those before the fault. */
+    /** Counts nested messages, repeated values and unknown fields. In a malformed message, counts up to the error. */
     static long elements(ByteString message, @Nullable Descriptor type) {
         MessageWeight weight = new MessageWeight();
         try {
             weight.count(CodedInputStream.newInstance(message.iterator().asInputStream(), 256), type, 0);
         } catch (IOException malformed) {
-            // The service's parser stops at the same place, and tells the client.
+            // The service's parser fails at the same place, and reports the error to the client.
         }
         return weight.elements;
     }

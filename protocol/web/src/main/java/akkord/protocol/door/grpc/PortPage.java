@@ -6,7 +6,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 
-/** Answers whoever comes to the port with something other than gRPC, as a browser does. */
+/** The text page for requests that are not gRPC, such as a browser's. */
 final class PortPage {
 
     private static final String TEXT = """
@@ -17,7 +17,9 @@ final class PortPage {
     private final ActorSystem<?> system;
     private final long drainBytesMax;
 
-    /** @param drainBytesMax of a request that are received and thrown away; a longer one ends its connection */
+    /**
+     * @param drainBytesMax how many bytes of a request are read and discarded; a longer request closes its connection
+     */
     PortPage(ActorSystem<?> system, long drainBytesMax) {
         this.system = system;
         this.drainBytesMax = drainBytesMax;
@@ -27,7 +29,9 @@ final class PortPage {
         return !request.entity().getContentType().mediaType().toString().startsWith("application/grpc");
     }
 
-    /** With the status that gRPC asks for, so that nobody takes the page for a sign of health. */
+    /**
+     * Responds with 415, as the gRPC specification asks, so that a health probe does not take the page for a success.
+     */
     HttpResponse answer(HttpRequest request) {
         request.entity().withSizeLimit(drainBytesMax).discardBytes(system);
         return HttpResponse.create()

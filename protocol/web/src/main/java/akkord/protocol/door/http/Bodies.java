@@ -26,18 +26,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives bodies of requests and messages of WebSockets, within bounds on each, on its time, and on all together. Counts them in
- * the node's memory budget. Any thread.
+ * Receives request bodies and WebSocket messages. Limits the size and the receive time of each and the total size of
+ * all, and counts them in the node's memory budget. Any thread.
  */
 final class Bodies {
 
-    /** For so long what was refused is still taken and dropped: many clients see no answer while they cannot send. */
+    /**
+     * How long a refused body is still read and discarded: many clients do not read the response while their send is
+     * blocked.
+     */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
-    /** A body's buffer doubles as it grows. Decoded, the body is there as values and as batches. */
+    /** A body's buffer doubles as it grows. Once decoded, the body is held as values and as batches. */
     private static final int COPIES = 2;
 
-    /** Half of what a record takes from decoding to its entry in the response; its JSON has two separators at least. */
+    /**
+     * Half of a record's memory, from decoding to its entry in the response. A record's JSON has at least two
+     * separators.
+     */
     private static final long SEPARATOR_BYTES = 200;
 
     /** More separators add no objects: decoders refuse a body with more records, headers or tokens. */
@@ -81,7 +87,7 @@ final class Bodies {
                             + " bytes (akkord.http.body-size-max); send it in parts");
     }
 
-    /** Completes when it is time to answer a request whose body nobody wants. */
+    /** Discards an unread body. Completes when the response may be sent. */
     CompletionStage<Done> drop(Source<ByteString, ?> parts) {
         Arrival arrival = new Arrival(new Share(() -> {}));
         arrival.refuse(new HttpError(400, "no body is expected"));
@@ -133,7 +139,7 @@ final class Bodies {
             return new Arrival(this).run(parts);
         }
 
-        /** Of a body that has come in one piece. */
+        /** Receives a body that arrived in one piece. */
         byte[] receive(ByteString whole) {
             checkSize(whole.size());
             take(whole.size());
@@ -169,7 +175,10 @@ final class Bodies {
         }
     }
 
-    /** One body on its way. Its stream is cut only after the answer, since cutting it may end the connection. */
+    /**
+     * One body that is being received. Its stream is cancelled only after the response, since that may close the
+     * connection.
+     */
     private final class Arrival {
 
         private final Share share;

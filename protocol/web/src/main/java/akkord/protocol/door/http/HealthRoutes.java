@@ -25,7 +25,7 @@ public final class HealthRoutes {
                         () -> requireReady(context)));
     }
 
-    /** @param stopRisks of stopping this node */
+    /** @param stopRisks the risks of stopping this node now */
     public static List<Route> ofReplication(HttpContext context, CatchUp catchUp, Supplier<List<StopRisk>> stopRisks) {
         return List.of(
                 probe(
@@ -41,7 +41,7 @@ public final class HealthRoutes {
                         () -> requireNoTransientRisk(stopRisks.get())));
     }
 
-    /** @param check throws an {@link HttpError} if the answer is no */
+    /** @param check throws an {@link HttpError} to fail the probe */
     private static Route probe(String name, String summary, Runnable check) {
         return Route.get("/health/" + name, summary)
                 .answers(HEALTH, Json.TYPE)

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A request that was let in, with all of its body. */
+/** An admitted request with its complete body. */
 public final class HttpCall {
 
     private final HttpRequest request;
@@ -41,7 +41,7 @@ public final class HttpCall {
         this.streams = streams;
     }
 
-    /** Its entity has been read: see {@link #body}. */
+    /** The request, whose entity is already consumed: use {@link #body}. */
     public HttpRequest request() {
         return request;
     }
@@ -60,7 +60,7 @@ public final class HttpCall {
         return requireNonNull(client, "a route without credentials has no client");
     }
 
-    /** What stands in the place of {@code {variable}} in the route's path, decoded. */
+    /** The decoded path segment that matches {@code {variable}} in the route's path. */
     public String path(String variable) {
         return requireNonNull(variables.get(variable), variable);
     }
@@ -73,12 +73,12 @@ public final class HttpCall {
         }
     }
 
-    /** A parameter of the query that is a whole number, 0 or more. */
+    /** A query parameter that is a non-negative integer. */
     public long query(String name, long otherwise) {
         return query(name).map(text -> number(name, text, Long.MAX_VALUE)).orElse(otherwise);
     }
 
-    /** Reads a whole number from 0 to {@code max} that a client has written. */
+    /** Parses an integer from 0 to {@code max} that a client sent. */
     public static long number(String what, String text, long max) {
         Long number = com.google.common.primitives.Longs.tryParse(text);
         if (number != null && number >= 0 && number <= max) return number;
@@ -93,7 +93,7 @@ public final class HttpCall {
         return request.getHeader(name).map(HttpHeader::value);
     }
 
-    /** Of the body, in small letters and without parameters. */
+    /** The body's media type, in lower case and without parameters. */
     public String mediaType() {
         return mediaType(request);
     }
@@ -103,12 +103,12 @@ public final class HttpCall {
         return (type.mainType() + "/" + type.subType()).toLowerCase(Locale.ROOT);
     }
 
-    /** Unpacked, if it came with gzip. */
+    /** The body, decompressed if it was sent with gzip. */
     public byte[] body() {
         return body;
     }
 
-    /** The body, which must be an object; no body is an empty one. */
+    /** The body, which must be a JSON object. A missing body counts as an empty object. */
     public JsonNode json() {
         memory.reserveTree(body);
         return Json.tree(body);
@@ -123,21 +123,25 @@ public final class HttpCall {
     }
 
     /**
-     * Answers with Server-Sent Events, as fast as the client takes them. A failure of the source is a last event named
-     * {@code failure}.
+     * Responds with Server-Sent Events, as fast as the client reads them. A failure of the source becomes a last event
+     * named {@code failure}.
      *
-     * @throws HttpError when the node has as many streams as it may
+     * <p>
+     *
+     * @throws HttpError when the node has reached its limit of open streams
      */
     public HttpResponse events(Source<ServerEvent, ?> events) {
         return streams.events(events);
     }
 
     /**
-     * Answers by opening a WebSocket, whose messages are whole, and bounded as bodies are.
+     * Upgrades the request to a WebSocket. Incoming messages are reassembled, and have the same limits as bodies.
      *
-     * @param answer called for one message after the other; the answers are sent in that order
-     * @param unasked sent between the answers; the socket ends with it, and it with the socket
-     * @throws HttpError when the request asks for none, or the node has as many streams as it may
+     * <p>
+     *
+     * @param answer called for each message in turn; the responses are sent in that order
+     * @param unasked messages to push between the responses; when this source or the socket ends, so does the other
+     * @throws HttpError when the request is no WebSocket upgrade, or the node has reached its limit of open streams
      */
     public HttpResponse socket(Function<byte[], CompletionStage<byte[]>> answer, Source<byte[], ?> unasked) {
         return streams.socket(request, answer, unasked);

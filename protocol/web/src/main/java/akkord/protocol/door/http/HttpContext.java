@@ -12,11 +12,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the door and its routes know of their node.
+ * The node's address and state, for the HTTP door and its routes.
  *
- * @param host as it is advertised
- * @param isCutOff whether the node hears most of the others no more
- * @param stopping completes when the node takes no more connections
+ * <p>
+ *
+ * @param host the advertised host
+ * @param isCutOff whether most other nodes are unreachable from this one
+ * @param stopping completes when the node accepts no more connections
  */
 public record HttpContext(
         ActorSystem<?> system,
@@ -32,14 +34,14 @@ public record HttpContext(
         return system.settings().config().getConfig("akkord.http");
     }
 
-    /** Of this very node, without a slash at its end. */
+    /** This node's base URL, without a trailing slash. */
     public String url() {
         String advertised = config().getString("advertised-url");
         if (!advertised.isEmpty()) return advertised.replaceFirst("/$", "");
         return (access.isEncrypted() ? "https://" : "http://") + HostAndPort.fromParts(host, port);
     }
 
-    /** Completes after so long. */
+    /** Completes after {@code pause}. */
     public CompletionStage<Done> after(Duration pause) {
         return akka.pattern.Patterns.after(pause, system, () -> completedFuture(Done.done()));
     }

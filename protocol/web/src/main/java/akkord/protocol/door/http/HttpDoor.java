@@ -18,12 +18,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what is not gRPC. A request is matched with its route, checked for the site that it comes from, authenticated, read,
- * and handled, in this order.
+ * Serves the requests that are not gRPC. A request is matched with its route, checked for its origin, authenticated,
+ * read, and handled, in this order.
  */
 public final class HttpDoor {
 
-    /** Unless a route says otherwise: nothing that users wrote is kept by a cache or run by a browser. */
+    /** Keep user content from being cached or executed by a browser. A route can override each header. */
     private static final List<HttpHeader> DEFAULT_HEADERS = List.of(
             RawHeader.create("Cache-Control", "no-store"),
             RawHeader.create("X-Content-Type-Options", "nosniff"),
@@ -37,7 +37,7 @@ public final class HttpDoor {
     private final OpenStreams streams;
     private final AtomicInteger requests = new AtomicInteger();
 
-    /** @param routes of two that fit a request the first one has it */
+    /** @param routes if several match a request, the first wins */
     public HttpDoor(HttpContext context, List<Route> routes) {
         HttpSettings settings = HttpSettings.from(context.config());
         access = context.access();
@@ -51,7 +51,7 @@ public final class HttpDoor {
         streams = new OpenStreams(settings, bodies, context.stopping());
     }
 
-    /** Does not fail. */
+    /** The stage never fails: errors become responses. */
     public CompletionStage<HttpResponse> answer(HttpRequest request) {
         RequestBody body = new RequestBody(request, bodies);
         return completedFuture(request)
@@ -69,7 +69,10 @@ public final class HttpDoor {
                 .thenCompose(client -> counted(request, () -> handle(request, match, body, client)));
     }
 
-    /** Only after the login: strangers who wait for their refusal must not take the places of users. */
+    /**
+     * Counts a request against the limit only after its login, so that failing logins cannot crowd out authenticated
+     * users.
+     */
     private CompletionStage<HttpResponse> counted(HttpRequest request, Supplier<CompletionStage<HttpResponse>> work) {
         return completedFuture(requests.incrementAndGet())
                 .thenAccept(atWork -> checkRoom(request, atWork))
@@ -96,8 +99,8 @@ public final class HttpDoor {
         return switch (error.status()) {
             case 401 ->
                 response.addHeaders(access.schemes().stream()
-                        // a page that asks for credentials itself says so by this header: Basic would make the browser
-                        // ask, too
+                        // A page with its own login form sends this header; Basic would open the browser's login
+                        // dialog too.
                         .map(scheme -> scheme.equals("Basic")
                                         && request.getHeader("X-Requested-With").isPresent()
                                 ? "X-Basic"
@@ -105,7 +108,7 @@ public final class HttpDoor {
                         .<HttpHeader>map(scheme -> RawHeader.create("WWW-Authenticate", scheme + " realm=\"Akkord\""))
                         .toList());
             case 405 -> response.addHeader(RawHeader.create("Allow", table.methods(request)));
-            // who is turned away must not go on holding a connection
+            // A client that is refused with 503 must not keep its connection.
             case 503 ->
                 isHttp2(request)
                         ? response

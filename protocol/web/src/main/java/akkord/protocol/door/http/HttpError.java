@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** A refusal as a client of HTTP sees it: a status, and {@code {"error_code": 40401, "message": "a sentence"}}. */
+/** An HTTP error response: a status, and {@code {"error_code": 40401, "message": "a sentence"}}. */
 public final class HttpError extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

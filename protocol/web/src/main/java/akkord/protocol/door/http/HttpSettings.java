@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
 
-/** What all routes share of the block {@code akkord.http}, where each is explained. */
+/** The settings in {@code akkord.http} that all routes share; reference.conf explains each. */
 record HttpSettings(
         List<String> allowedHosts,
         List<String> allowedOrigins,

@@ -20,12 +20,12 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads and writes the JSON of requests and answers. What is wrong in a request is an {@link HttpError}. */
+/** Reads and writes the JSON of requests and responses. Invalid input throws an {@link HttpError}. */
 public final class Json {
 
     public static final String TYPE = "application/json";
 
-    /** A tree takes many times the memory of its text, so the bound on bodies does not bound it. */
+    /** A tree takes many times the memory of its text, so the body size limit is not enough. */
     private static final long TREE_TOKENS_MAX = 200_000;
 
     private static final JsonFactory STREAMS = JsonFactory.builder()
@@ -40,7 +40,7 @@ public final class Json {
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    /** Reads one value, at whose first token the parser stands. */
+    /** Reads one value. The parser is positioned at the value's first token. */
     @FunctionalInterface
     public interface Reader<T> {
         T read(JsonParser in) throws IOException;
@@ -89,7 +89,7 @@ public final class Json {
         }
     }
 
-    /** An object; no text at all is an empty one. */
+    /** Parses a JSON object. Empty input counts as an empty object. */
     static JsonNode tree(byte[] text) {
         try {
             JsonNode tree = TREES.readTree(text);

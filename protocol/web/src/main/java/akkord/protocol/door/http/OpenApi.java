@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** The table of routes in the words of OpenAPI 3.1. */
+/** Describes the routes as an OpenAPI 3.1 document. */
 final class OpenApi {
 
     private static final Schema ERROR = Schema.OBJECT
@@ -18,7 +18,7 @@ final class OpenApi {
 
     private OpenApi() {}
 
-    /** @param routes all of them, this one too */
+    /** @param routes all routes, including this one */
     static Route route(HttpContext context, Supplier<List<Route>> routes) {
         Supplier<byte[]> document = Suppliers.memoize(() -> Json.bytes(document(context, routes.get())));
         return Route.get("/openapi.json", "This description")

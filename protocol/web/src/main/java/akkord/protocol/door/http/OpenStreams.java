@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
-/** The answers without an end, Server-Sent Events and WebSockets: counted, kept alive, and ended when the node stops. */
+/** Counts the open Server-Sent Event streams and WebSockets, keeps them alive, and ends them when the node stops. */
 final class OpenStreams {
 
     private static final ContentType EVENTS = ContentTypes.parse(ServerEvent.TYPE);
@@ -63,7 +63,7 @@ final class OpenStreams {
                 .keepAlive(settings.heartbeatInterval(), () -> HEARTBEAT)
                 .prepend(Source.single(FIRST))
                 .backpressureTimeout(settings.answerTimeout())
-                // no fault of the node's; the client drops half an event, and comes again
+                // A stalled client is not a node error. The client drops the partial event and reconnects.
                 .recoverWithRetries(1, TimeoutException.class, Source::empty);
         return HttpResponse.create()
                 .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
@@ -77,7 +77,7 @@ final class OpenStreams {
                         new HttpError(426, "this is a WebSocket; open it with a client for those, over HTTP/1.1"));
         checkRoom(open.get() + 1);
         Bodies.Share share = bodies.share(request);
-        // The socket ends by ending its input, so that each message that was taken is answered first.
+        // The socket closes by ending its input, so that each accepted message gets its response first.
         SharedKillSwitch input = KillSwitches.shared("socket");
         AtomicReference<List<byte[]>> farewell = new AtomicReference<>(List.of());
         Function<HttpError, List<byte[]>> fail = error -> {
@@ -142,7 +142,7 @@ final class OpenStreams {
         return TextMessage.create(new String(json, UTF_8));
     }
 
-    /** Ends only when the socket has taken the last piece, so that one large message is on its way at a time. */
+    /** Completes only when the socket has taken the last piece, so that at most one large message is in flight. */
     private static Source<Message, NotUsed> inPieces(byte[] json) {
         if (json.length <= Pieces.BYTES) return Source.single(whole(json));
         Queue<String> pieces =
@@ -163,7 +163,10 @@ final class OpenStreams {
                 : share.receive(text.getStreamedText().map(ByteString::fromString));
     }
 
-    /** Counts it from when it runs: an answer whose client has gone before is never run, and would never be counted down. */
+    /**
+     * Counts a stream only once it runs: if the client disconnects earlier, the stream never runs and would stay
+     * counted.
+     */
     private <T> Source<T, ?> counted(Source<T, ?> stream) {
         return Source.fromMaterializer((materializer, attributes) -> {
             Source<T, ?> admitted = open.incrementAndGet() > settings.streamsMax() ? Source.<T>failed(full()) : stream;

@@ -11,7 +11,7 @@ public final class Pieces {
 
     private Pieces() {}
 
-    /** Copies, since a slice would keep the whole. */
+    /** Copies the pieces, since a slice would keep the whole array alive. */
     public static Queue<ByteString> of(ByteString whole) {
         Queue<ByteString> pieces = new ArrayDeque<>(1 + whole.size() / BYTES);
         if (whole.size() <= BYTES) pieces.add(whole);

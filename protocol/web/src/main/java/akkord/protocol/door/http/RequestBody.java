@@ -28,7 +28,7 @@ final class RequestBody {
         this.share = bodies.share(request);
     }
 
-    /** @param mediaTypes that the route accepts; none: it looks at no body */
+    /** @param mediaTypes the types that the route accepts; if empty, the body is not read */
     CompletionStage<byte[]> read(Set<String> mediaTypes) {
         HttpEntity entity = request.entity();
         if (mediaTypes.isEmpty() || entity.isKnownEmpty()) return completedFuture(new byte[0]);
@@ -49,7 +49,7 @@ final class RequestBody {
         return share;
     }
 
-    /** Completes when the answer may be sent. */
+    /** Releases the body's memory and discards an unread body. Completes when the response may be sent. */
     CompletionStage<Done> close() {
         share.close();
         return isRead || request.entity() instanceof HttpEntity.Strict

@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A row of the table of routes: a method and a path, what OpenAPI says of them, and their handler.
+ * An HTTP route: a method and a path, their OpenAPI description, and their handler.
+ *
+ * <p>
  *
  * @param path segments in braces are variables: {@code /topics/{topic}}
- * @param queries the meaning of each parameter of the query, by its name
- * @param accepted bodies by their media type; a body of another type is refused before the handler sees it
- * @param isOpen served without credentials, and without services
+ * @param queries the description of each query parameter, by name
+ * @param accepted body schemas by media type; a body of another type is refused before the handler sees it
+ * @param isOpen served without credentials, and without access to the services
  */
 public record Route(
         String method,
@@ -25,10 +27,12 @@ public record Route(
         boolean isOpen,
         Handler handler) {
 
-    /** As an accepted media type: all that are not named. */
+    /** Accepts every media type that the route does not list. */
     public static final String ANY_TYPE = "*/*";
 
-    /** Does not block. What it throws or fails with, an {@link HttpError} or a service's refusal, is the answer. */
+    /**
+     * Must not block. An {@link HttpError} or a service's refusal, thrown or in the stage, becomes the error response.
+     */
     @FunctionalInterface
     public interface Handler {
         CompletionStage<HttpResponse> handle(HttpCall call);
@@ -49,7 +53,7 @@ public record Route(
         return new Builder("DELETE", path, summary);
     }
 
-    /** Other sites may link to a page. */
+    /** Whether the route serves HTML. Other sites may link to such a route. */
     boolean isPage() {
         return answers.stream().anyMatch(answer -> answer.mediaType().equals("text/html"));
     }
@@ -81,19 +85,19 @@ public record Route(
             return this;
         }
 
-        /** With the status 200. */
+        /** Declares a response with status 200. */
         public Builder answers(Schema schema, String... mediaTypes) {
             for (String mediaType : mediaTypes) answers.add(new Answer(200, mediaType, schema));
             return this;
         }
 
-        /** Without a body. */
+        /** Declares a response without a body. */
         public Builder answers(int status) {
             answers.add(new Answer(status, "", Schema.ANY));
             return this;
         }
 
-        /** Only for what tells nothing of the cluster's contents. */
+        /** Only for routes that reveal nothing about the cluster's contents. */
         public Builder withoutCredentials() {
             isOpen = true;
             return this;

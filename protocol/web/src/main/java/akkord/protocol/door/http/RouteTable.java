@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Finds the route of a request. */
 final class RouteTable {
 
-    /** @param variables of the route's path, with what the request has in their places */
+    /** @param variables the request's value for each variable of the route's path */
     record Match(Route route, Map<String, String> variables) {}
 
     private record Row(Route route, List<String> segments) {
@@ -43,7 +43,7 @@ final class RouteTable {
                 .toList();
     }
 
-    /** @throws HttpError when there is none */
+    /** @throws HttpError when no route matches */
     Match find(HttpRequest request) {
         String method = request.method().value();
         return matches(request)
@@ -61,12 +61,12 @@ final class RouteTable {
                 });
     }
 
-    /** That the request's path has, as the header Allow lists them. */
+    /** The methods of the request's path, formatted for the Allow header. */
     String methods(HttpRequest request) {
         return matches(request).map(match -> match.route().method()).distinct().collect(Collectors.joining(", "));
     }
 
-    /** Not every GET has a HEAD: a consumer's would pass over the records that it does not show. */
+    /** Only open routes and pages serve HEAD: on a consumer's route it would skip records without returning them. */
     private static boolean serves(Route route, String method) {
         boolean asGet = method.equals("HEAD") && (route.isOpen() || route.isPage());
         return route.method().equals(asGet ? "GET" : method);

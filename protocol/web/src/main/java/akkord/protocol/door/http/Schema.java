@@ -22,7 +22,7 @@ public final class Schema {
         return new Schema(ofType("array").json().set("items", items.keywords));
     }
 
-    /** This object with a field that is always there. */
+    /** Returns this object schema with an additional required field. */
     public Schema with(String name, Schema field) {
         ObjectNode more = optional(name, field).json();
         more.withArrayProperty("required").add(name);

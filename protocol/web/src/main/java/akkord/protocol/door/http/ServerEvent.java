@@ -5,9 +5,11 @@ import akka.util.ByteString;
 /**
  * One Server-Sent Event.
  *
- * @param name empty: "message"
- * @param id what the client gives back as Last-Event-ID when it comes again; empty: the one before stays
- * @param json of one line
+ * <p>
+ *
+ * @param name if empty, the event's type is "message"
+ * @param id the client sends it as Last-Event-ID when it reconnects; if empty, the previous id stays
+ * @param json must be a single line
  */
 public record ServerEvent(String name, String id, ByteString json) {
 
@@ -24,7 +26,7 @@ public record ServerEvent(String name, String id, ByteString json) {
         return new ServerEvent(name, newId, json);
     }
 
-    /** The id comes last: some clients take it for seen at once, also when the connection breaks within the data. */
+    /** The id comes last: some clients record it at once, even if the connection then breaks within the data. */
     ByteString bytes() {
         return ByteString.fromString(name.isEmpty() ? "data: " : "event: " + name + "\ndata: ")
                 .concat(json)

@@ -13,8 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps pages of other sites from using a visitor's browser, with its credentials and its place in the network, against the node.
- * It goes by headers that a page cannot set, so programs need no token.
+ * Protects against cross-site requests, which would use a visitor's credentials and network access. It relies on
+ * headers that a page cannot set, so programs need no CSRF token.
+ *
+ * <p>
  *
  * @param hosts see {@code akkord.http.allowed-hosts}
  * @param origins see {@code akkord.http.allowed-origins}
@@ -28,7 +30,8 @@ record SitePolicy(List<String> hosts, List<String> origins) {
         List<String> hosts = new ArrayList<>(settings.allowedHosts());
         hosts.add(context.host());
         hosts.add(origin(context.url()).replaceAll("^.*//|:\\d+$", ""));
-        // under a foreign name a browser neither takes the node's certificate nor sends the user's credentials
+        // Under a foreign host name a browser rejects the node's certificate and does not send the user's
+        // credentials.
         if (context.access().isEncrypted() || !context.access().schemes().isEmpty()) hosts.add(ANY_HOST);
         return new SitePolicy(
                 hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).toList(), settings.allowedOrigins());
@@ -40,14 +43,14 @@ record SitePolicy(List<String> hosts, List<String> origins) {
         if (isPage && request.method().isSafe()) return;
         Optional<String> page = HttpCall.header(request, "Origin").or(() -> HttpCall.header(request, "Referer"));
         if (page.map(SitePolicy::origin).filter(origins::contains).isPresent()) return;
-        // browsers say Sec-Fetch-Site only over TLS and to localhost
+        // Browsers send Sec-Fetch-Site only over TLS and to localhost.
         boolean isOwn = HttpCall.header(request, "Sec-Fetch-Site")
                 .map(site -> site.equals("same-origin") || site.equals("none"))
                 .orElseGet(() -> page.isEmpty() || isAt(page.get(), request.getUri()));
         if (!isOwn) throw foreign();
     }
 
-    /** Against DNS rebinding, by which another site becomes the node's own in the eyes of a browser. */
+    /** Prevents DNS rebinding, which makes a browser treat another site and the node as the same origin. */
     private void checkHost(Uri uri) {
         String name = uri.getHost().address().toLowerCase(Locale.ROOT);
         if (!uri.getHost().isNamedHost() || !name.contains(".")) return;
@@ -75,7 +78,7 @@ record SitePolicy(List<String> hosts, List<String> origins) {
                 .addHeader(RawHeader.create("Access-Control-Max-Age", "600"));
     }
 
-    /** The headers that let a page of an allowed site read the answer. */
+    /** The CORS headers that let a page of an allowed origin read the response. */
     List<HttpHeader> permissions(HttpRequest request) {
         return HttpCall.header(request, "Origin")
                 .filter(origins::contains)
@@ -91,7 +94,7 @@ record SitePolicy(List<String> hosts, List<String> origins) {
         return origin.find() ? origin.group() : "";
     }
 
-    /** Whatever the scheme: a proxy in front of the node may have ended TLS. */
+    /** Compares host and port but not the scheme, because a proxy in front of the node may terminate TLS. */
     private static boolean isAt(String url, Uri own) {
         Matcher origin = ORIGIN.matcher(url);
         int port = own.asScala().authority().port();
