@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -71,10 +71,11 @@ class ListenerTest {
                 1_000_000,
                 Duration.ofSeconds(PATIENCE_SECONDS),
                 connection);
-        RequestRow kind = new RequestRow(ApiKeys.METADATA, 0, 13, Where.EVENT_LOOP, (call, request) -> held.add(call));
+        RequestRow kind =
+                new RequestRow(ApiKeys.DELETE_GROUPS, 0, 1, Where.EVENT_LOOP, (call, request) -> held.add(call));
         RequestRow fetch = new RequestRow(ApiKeys.FETCH, 4, FETCH, Where.EVENT_LOOP, (call, request) -> held.add(call));
         Services services = new Services(
-                key -> key == ApiKeys.METADATA.id ? kind : key == ApiKeys.FETCH.id ? fetch : null,
+                key -> key == ApiKeys.DELETE_GROUPS.id ? kind : key == ApiKeys.FETCH.id ? fetch : null,
                 Runnable::run,
                 new NoPage(),
                 new TransferCounters());
@@ -110,7 +111,7 @@ class ListenerTest {
     private static byte[] request(int correlationId, int names, int bytes) {
         ByteBuffer frame = ByteBuffer.allocate(4 + 8 + 2 + 4 + names * (2 + bytes));
         frame.putInt(frame.capacity() - 4)
-                .putShort(ApiKeys.METADATA.id)
+                .putShort(ApiKeys.DELETE_GROUPS.id)
                 .putShort((short) 1)
                 .putInt(correlationId);
         frame.putShort((short) -1).putInt(names);
@@ -159,13 +160,13 @@ class ListenerTest {
         await(() -> held.stream().anyMatch(call -> call.correlationId() == 1000));
         held.stream()
                 .filter(call -> call.correlationId() == 1000)
-                .forEach(call -> call.answer(new MetadataResponseData()));
+                .forEach(call -> call.answer(new DeleteGroupsResponseData()));
         assertThat(answered(other)).isEqualTo(1000);
         held.removeIf(call -> call.correlationId() == 1000);
         assertThat(held).hasSize(UNDER_WAY_MAX);
         for (int i = 0; i < 100; i++) {
             await(() -> !held.isEmpty());
-            held.remove().answer(new MetadataResponseData());
+            held.remove().answer(new DeleteGroupsResponseData());
             assertThat(answered(client)).isEqualTo(i);
             assertThat(held.size()).isLessThanOrEqualTo(UNDER_WAY_MAX);
         }
@@ -190,7 +191,7 @@ class ListenerTest {
             await(() -> !held.isEmpty());
             assertThat(held.stream().mapToLong(Call::frameBytes).sum())
                     .isLessThanOrEqualTo(REQUEST_BYTES_UNDER_WAY_MAX + 33_000);
-            held.remove().answer(new MetadataResponseData());
+            held.remove().answer(new DeleteGroupsResponseData());
             assertThat(answered(client)).isEqualTo(i);
         }
         written.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -206,7 +207,7 @@ class ListenerTest {
         CompletableFuture<Void> closed = listener.close().toCompletableFuture();
         List<Call> backwards = new ArrayList<>(held);
         java.util.Collections.reverse(backwards);
-        backwards.forEach(call -> call.answer(new MetadataResponseData()));
+        backwards.forEach(call -> call.answer(new DeleteGroupsResponseData()));
         for (int i = 0; i < 5; i++) assertThat(answered(client)).isEqualTo(i);
         assertThat(isEnded(client)).isTrue();
         closed.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -220,7 +221,7 @@ class ListenerTest {
         client.getOutputStream().write(new byte[] {0, 0, 0, 8, 99, 99, 0, 0, 0, 0, 0, 0});
         client.getOutputStream().write(request(2, 10));
         await(() -> held.size() == 1);
-        held.remove().answer(new MetadataResponseData());
+        held.remove().answer(new DeleteGroupsResponseData());
         assertThat(answered(client)).isEqualTo(1);
         assertThat(isEnded(client)).isTrue();
         assertThat(held).isEmpty();
@@ -235,7 +236,7 @@ class ListenerTest {
         client.close();
         await(() -> held.peek().isAbandoned());
         CompletableFuture<Void> freed = new CompletableFuture<>();
-        held.peek().answer(new MetadataResponseData(), () -> freed.complete(null));
+        held.peek().answer(new DeleteGroupsResponseData(), () -> freed.complete(null));
         freed.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -251,7 +252,7 @@ class ListenerTest {
         answeredOn(waits);
         waits.getOutputStream().write(whole);
         await(() -> held.size() == 1);
-        held.remove().answer(new MetadataResponseData());
+        held.remove().answer(new DeleteGroupsResponseData());
         assertThat(answered(waits)).isEqualTo(1);
         assertThat(isEnded(stalled)).isTrue();
     }
@@ -310,7 +311,7 @@ class ListenerTest {
     private Socket answeredOn(Socket client) throws IOException {
         client.getOutputStream().write(request(7, 10));
         await(() -> !held.isEmpty());
-        held.remove().answer(new MetadataResponseData());
+        held.remove().answer(new DeleteGroupsResponseData());
         assertThat(answered(client)).isEqualTo(7);
         return client;
     }
