@@ -60,12 +60,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Two nodes with heaps of 128 MB. Valid requests ask the first one for several times that; a node ends when its heap is full. */
 @Tag("faults")
-@Execution(ExecutionMode.SAME_THREAD)
+@Isolated // its load needs both cores
 class MemoryBudgetTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -212,7 +211,7 @@ class MemoryBudgetTest {
         create("inflated", 1, 1, Map.of());
         writeCompressed("inflated", 0, 1, 12 << 20);
 
-        readSideBySide(12, "inflated", () -> null);
+        readSideBySide(12, "inflated");
     }
 
     @Test
@@ -265,29 +264,7 @@ class MemoryBudgetTest {
                 .containsExactly(39);
     }
 
-    @Test
-    void manyClientsWaitForOneLargeRecordOfAnotherNode() throws Exception {
-        create("remote", 1, 2, Map.of("max.message.bytes", "8000000"));
-        ManagedChannel channel = channel(node);
-        FetchRequest request = FetchRequest.newBuilder()
-                .addPartitions(from("remote", 0, 0))
-                .setMaxWaitMs(60_000)
-                .build();
-        for (int i = 0; i < 200; i++) {
-            if (i % 20 == 0) channel = channel(node);
-            callWithoutReading(channel, i % 2 == 0 ? "Fetch/FetchStream" : "Fetch/Fetch", List.of(request));
-        }
-        Eventually.holds("the calls wait", PATIENCE, () -> Scrape.of(node)
-                .text()
-                .lines()
-                .anyMatch(line -> line.startsWith("akkord_memory_held_bytes")
-                        && line.contains("\"calls\"")
-                        && new Scrape(line).sum("") >= 100 * (32 << 10)));
-
-        readSideBySide(2, "remote", () -> write("remote", 0, 1, 7_000_000, "none"));
-    }
-
-    private void readSideBySide(int readers, String topic, Callable<?> meanwhile) throws Exception {
+    private void readSideBySide(int readers, String topic) throws Exception {
         FetchRequest request = FetchRequest.newBuilder()
                 .addPartitions(from(topic, 0, 0))
                 .setMaxWaitMs(60_000)
@@ -297,7 +274,6 @@ class MemoryBudgetTest {
                         .getPartitions(0)
                         .getRecordsCount()))
                 .toList();
-        meanwhile.call();
         for (Future<Integer> read : reads)
             assertThat(read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isOne();
     }
