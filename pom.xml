@@ -16,6 +16,7 @@
   <modules>
     <module>protocol</module>
     <module>protocol/api</module>
+    <module>protocol/schemas</module>
     <module>protocol/services</module>
     <module>protocol/net</module>
     <module>protocol/kafka</module>
@@ -45,6 +46,9 @@
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.36</logback.version>
     <jackson.version>2.18.10</jackson.version>
+    <avro.version>1.12.2</avro.version>
+    <wire.version>7.2.2</wire.version>
+    <json.schema.version>2.0.8</json.schema.version>
     <re2j.version>1.8</re2j.version>
     <guava.version>33.4.8-jre</guava.version>
     <lz4.version>1.11.2</lz4.version>
@@ -84,6 +88,12 @@
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.10.1</version></dependency>
       <!-- For the browser. ConsoleFiles has its path, with the version. -->
       <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>
+      <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version></dependency>
+      <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>${wire.version}</version></dependency>
+      <!-- The version that Wire needs; its own dependencies would bring an older one. -->
+      <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.3.20</version></dependency>
+      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.22.0</version></dependency>
+      <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json.schema.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency>
@@ -110,6 +120,7 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId><version>${project.version}</version></dependency>

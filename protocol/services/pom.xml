@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-api</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-schemas</artifactId></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-actor-testkit-typed_${scala.binary}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-stream-testkit_${scala.binary}</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -1,0 +1,31 @@
+package akkord.protocol.schemas;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The type of a key or value: an Avro schema, a JSON Schema or one Protobuf message. A payload is the key or value
+ * without the schema id in front. Thread-safe. No method moves a buffer's position, and each throws {@link
+ * InvalidPayloadException} for input that does not match.
+ */
+public interface PayloadType {
+
+    /** The full name of the Avro type or Protobuf message, or the title of the JSON Schema; may be empty. */
+    String name();
+
+    /** Where the message is in its Protobuf file; empty for the other formats. */
+    default List<Integer> messageIndexes() {
+        return List.of();
+    }
+
+    /** The top-level fields, named and typed as in {@link JsonStyle#PLAIN}; empty unless payloads are objects. */
+    List<Field> fields();
+
+    void check(ByteBuffer payload);
+
+    /** The payload as JSON in UTF-8. */
+    byte[] toJson(ByteBuffer payload, JsonStyle style);
+
+    /** The payload for JSON in UTF-8, which passes {@link #check}. */
+    byte[] fromJson(byte[] json, JsonStyle style);
+}

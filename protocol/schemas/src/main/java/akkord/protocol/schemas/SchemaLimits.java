@@ -1,0 +1,37 @@
+package akkord.protocol.schemas;
+
+import com.typesafe.config.Config;
+
+/**
+ * The limits of schemas and of their payloads; {@code akkord.schema-formats} in reference.conf explains each.
+ */
+public record SchemaLimits(
+        int schemaBytesMax,
+        int referencesMax,
+        int schemaDepthMax,
+        int payloadDepthMax,
+        int decodedBytesMax,
+        int stepsMax) {
+
+    public static final String PATH = "akkord.schema-formats";
+
+    /** The same as in reference.conf, for programs that read no settings. */
+    public static final SchemaLimits DEFAULTS = new SchemaLimits(1 << 20, 100, 100, 100, 8 << 20, 1_000_000);
+
+    /** @param root the node's whole configuration */
+    public static SchemaLimits from(Config root) {
+        Config limits = root.getConfig(PATH);
+        return new SchemaLimits(
+                Math.toIntExact(limits.getBytes("max-schema-size")),
+                limits.getInt("max-references"),
+                limits.getInt("max-schema-depth"),
+                limits.getInt("max-payload-depth"),
+                Math.toIntExact(limits.getBytes("max-decoded-size")),
+                limits.getInt("max-steps"));
+    }
+
+    /** The end of a message that refuses an input: the limit's value and the name of its setting. */
+    public static String limit(String setting, long value) {
+        return "the limit is " + value + " (" + PATH + "." + setting + ")";
+    }
+}
