@@ -26,6 +26,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.quota.QuotaLedger;
+import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.security.authorization.AclAuthorizer;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.protocol.services.access.DoorSecurity;
@@ -335,6 +336,7 @@ final class NodeStart {
                 planes.logs(),
                 Version.TEXT,
                 BalancerHost.start(planes.actors(), balance),
+                SchemaRegistry.NONE,
                 new DoorSecurity(checked.security().grpc(), AclAuthorizer.of(broker, cache), quotas),
                 () -> control.quorum().latest().voters());
     }

@@ -11,6 +11,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
+import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.services.access.DoorSecurity;
 import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.services.cluster.ClusterContext;
@@ -39,10 +40,11 @@ public record DoorContext(
         LogFolders folders,
         String version,
         BalanceAccess balance,
+        SchemaRegistry schemas,
         DoorSecurity security,
         Supplier<Set<Integer>> journalVoters) {
 
-    /** For a node without a balancer, TLS, credentials, ACLs and quotas. */
+    /** For a node without a balancer, schemas, TLS, credentials, ACLs and quotas. */
     public DoorContext(
             int nodeId,
             LocalPartitions partitions,
@@ -68,6 +70,7 @@ public record DoorContext(
                 folders,
                 version,
                 BalanceAccess.NONE,
+                SchemaRegistry.NONE,
                 DoorSecurity.OPEN,
                 Set::of);
     }

@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.StatusReply;
 import akka.stream.javadsl.Source;
 import akkord.protocol.balance.BalanceAccess;
+import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.config.TopicConfigSchema;
@@ -117,6 +118,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                 folders,
                 "9.9.9",
                 BalanceAccess.NONE,
+                SchemaRegistry.NONE,
                 secured,
                 Set::of);
     }
