@@ -8,6 +8,18 @@ package akkord.protocol.schemas;
  */
 public record Incompatibility(String field, String reason) {
 
+    /** A comparison reports no more than these. */
+    public static final int REPORTED_MAX = 100;
+
+    public static Incompatibility ofFormats(ParsedSchema reader, ParsedSchema writer) {
+        return new Incompatibility("", "the reader's format is " + reader.type() + ", the writer's is " + writer.type());
+    }
+
+    /** The path of the field {@code name} below {@code path}. */
+    public static String below(String path, String name) {
+        return path.isEmpty() ? name : path + "." + name;
+    }
+
     @Override
     public String toString() {
         return field.isEmpty() ? reason : "field " + field + ": " + reason;

@@ -1,5 +1,6 @@
 package akkord.protocol.schemas;
 
+import akkord.protocol.schema.SchemaType;
 import java.util.List;
 
 /** A valid schema with its references resolved. Immutable and thread-safe. Parsing is slow, so callers cache these. */

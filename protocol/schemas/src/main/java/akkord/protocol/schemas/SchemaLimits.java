@@ -11,12 +11,13 @@ public record SchemaLimits(
         int schemaDepthMax,
         int payloadDepthMax,
         int decodedBytesMax,
+        int jsonValuesMax,
         int stepsMax) {
 
     public static final String PATH = "akkord.schema-formats";
 
     /** The same as in reference.conf, for programs that read no settings. */
-    public static final SchemaLimits DEFAULTS = new SchemaLimits(1 << 20, 100, 100, 100, 8 << 20, 1_000_000);
+    public static final SchemaLimits DEFAULTS = new SchemaLimits(1 << 20, 100, 100, 100, 8 << 20, 200_000, 1_000_000);
 
     /** @param root the node's whole configuration */
     public static SchemaLimits from(Config root) {
@@ -27,6 +28,7 @@ public record SchemaLimits(
                 limits.getInt("max-schema-depth"),
                 limits.getInt("max-payload-depth"),
                 Math.toIntExact(limits.getBytes("max-decoded-size")),
+                limits.getInt("max-json-values"),
                 limits.getInt("max-steps"));
     }
 

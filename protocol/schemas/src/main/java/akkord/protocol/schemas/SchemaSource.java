@@ -1,5 +1,6 @@
 package akkord.protocol.schemas;
 
+import akkord.protocol.schema.SchemaType;
 import java.util.Map;
 
 /**

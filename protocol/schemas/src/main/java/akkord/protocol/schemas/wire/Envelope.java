@@ -3,7 +3,7 @@ package akkord.protocol.schemas.wire;
 import akkord.protocol.schemas.InvalidPayloadException;
 import akkord.protocol.schemas.ParsedSchema;
 import akkord.protocol.schemas.PayloadType;
-import akkord.protocol.schemas.SchemaType;
+import akkord.protocol.schema.SchemaType;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,0 +1,5 @@
+/** Reading and writing JSON, and counting work, within the limits that all formats share. Knows {@code schemas}. */
+@NullMarked
+package akkord.protocol.schemas.limits;
+
+import org.jspecify.annotations.NullMarked;
