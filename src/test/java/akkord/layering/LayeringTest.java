@@ -32,6 +32,7 @@ class LayeringTest {
         "akkord.protocol.memory.core..",
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
+        "akkord.actors.schema.core..",
         "akkord.actors.share.core..",
         "akkord.actors.transaction.core..",
         "akkord.actors.balance..",
@@ -268,12 +269,14 @@ class LayeringTest {
                 .check(OURS);
     }
 
-    /** {@code Subscribers} of the controller says why. This one watches what it has spawned. */
+    /** {@code Subscribers} of the controller says why. These two watch what they have spawned. */
     @Test
     void nobodyWatchesAnActorOfAnotherNode() {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("akkord.sharding.controller.ControllerHost")
+                .and()
+                .doNotHaveFullyQualifiedName("akkord.sharding.schema.RegistryHost")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "an actor watches another",

@@ -1,9 +1,11 @@
 package akkord.protocol.schema;
 
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -59,6 +61,26 @@ public final class ResolvedSchema {
     /** The directly referenced schemas by the reference's name, in the order of {@link #references}. There are no cycles. */
     public Map<String, ResolvedSchema> dependencies() {
         return dependencies;
+    }
+
+    /** The texts of all direct and indirect references, by the reference's name. */
+    public Map<String, String> referencedTexts() {
+        return textsOf(dependencies);
+    }
+
+    /**
+     * The texts of these schemas and of all that they reference, by the reference's name. If a name stands for different schemas, the
+     * nearest reference wins, so a schema can replace an indirect reference with a newer version.
+     */
+    public static Map<String, String> textsOf(Map<String, ResolvedSchema> dependencies) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        Queue<Map.Entry<String, ResolvedSchema>> next = new ArrayDeque<>(dependencies.entrySet());
+        while (!next.isEmpty()) {
+            Map.Entry<String, ResolvedSchema> dependency = next.remove();
+            if (texts.putIfAbsent(dependency.getKey(), dependency.getValue().text) == null)
+                next.addAll(dependency.getValue().dependencies.entrySet());
+        }
+        return texts;
     }
 
     /**

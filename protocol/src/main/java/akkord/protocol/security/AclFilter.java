@@ -2,7 +2,11 @@ package akkord.protocol.security;
 
 import org.jspecify.annotations.Nullable;
 
-/** Selects ACLs to list or delete. A null field matches anything; principal and host are compared as text. */
+/**
+ * Selects ACLs to list or delete. A null field matches anything; principal and host are compared as text.
+ *
+ * @param type null matches every type but SUBJECT, which Kafka's tools cannot show and must not delete unseen
+ */
 public record AclFilter(
         @Nullable ResourceType type,
         @Nullable String name,
@@ -35,6 +39,10 @@ public record AclFilter(
                 acl.permission());
     }
 
+    public AclFilter withType(ResourceType other) {
+        return new AclFilter(other, name, patterns, principal, host, operation, permission);
+    }
+
     public boolean matches(Acl acl) {
         return matches(acl.pattern())
                 && (principal == null || principal.equals(acl.principal()))
@@ -44,7 +52,7 @@ public record AclFilter(
     }
 
     private boolean matches(ResourcePattern pattern) {
-        if (type != null && type != pattern.type()) return false;
+        if (type == null ? pattern.type() == ResourceType.SUBJECT : type != pattern.type()) return false;
         if (patterns == (pattern.prefixed() ? Patterns.LITERAL : Patterns.PREFIXED)) return false;
         return name == null || (patterns == Patterns.MATCH ? pattern.covers(name) : name.equals(pattern.name()));
     }

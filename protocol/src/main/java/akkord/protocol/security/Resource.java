@@ -22,6 +22,10 @@ public record Resource(ResourceType type, String name) {
         return new Resource(ResourceType.TRANSACTIONAL_ID, name);
     }
 
+    public static Resource subject(String name) {
+        return new Resource(ResourceType.SUBJECT, name);
+    }
+
     /** For messages: "topic orders". */
     @Override
     public String toString() {

@@ -16,7 +16,7 @@ import akkord.protocol.domain.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The kinds of things that ACLs are about, with Kafka's names. */
+/** The kinds of things that ACLs are about, with Kafka's names where it has them. */
 public enum ResourceType {
     TOPIC,
     GROUP,
@@ -24,7 +24,9 @@ public enum ResourceType {
     TRANSACTIONAL_ID,
     /** This and {@link #USER} are kept so that a Kafka cluster's ACLs can be copied; no request asks for them. */
     DELEGATION_TOKEN,
-    USER;
+    USER,
+    /** A subject of the schema registry. Kafka's protocol has no such type. */
+    SUBJECT;
 
     /** The operations that apply to this type. */
     public Set<Operation> operations() {
@@ -34,6 +36,7 @@ public enum ResourceType {
             case CLUSTER ->
                 EnumSet.of(CREATE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE);
             case TRANSACTIONAL_ID -> EnumSet.of(WRITE, DESCRIBE, TWO_PHASE_COMMIT);
+            case SUBJECT -> EnumSet.of(READ, WRITE, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
             case DELEGATION_TOKEN -> EnumSet.of(DESCRIBE);
             case USER -> EnumSet.of(Operation.CREATE_TOKENS, Operation.DESCRIBE_TOKENS);
         };
@@ -45,7 +48,7 @@ public enum ResourceType {
             case TOPIC -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
             case GROUP -> ErrorCode.GROUP_AUTHORIZATION_FAILED;
             case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-            case CLUSTER, DELEGATION_TOKEN, USER -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+            case CLUSTER, DELEGATION_TOKEN, USER, SUBJECT -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
         };
     }
 }

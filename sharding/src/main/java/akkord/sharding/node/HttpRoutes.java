@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.protocol.door.http.registry.RegistryRoutes;
 import akka.actor.typed.ActorSystem;
 import akkord.actors.group.core.consumer.TopicRegex;
 import akkord.protocol.door.grpc.GrpcDoor;
@@ -64,6 +65,7 @@ final class HttpRoutes {
         List<Route> routes = new ArrayList<>(HealthRoutes.ofReplication(
                 context, node.catchUp(), () -> stopRisks.apply(node.settings().nodeId())));
         routes.addAll(TopicRoutes.all());
+        routes.addAll(new RegistryRoutes(context.system()).all());
         routes.addAll(new ProduceRoutes(bodies).all());
         routes.addAll(new FollowRoutes(bodies).all());
         ConsumerRoutes consumers = new ConsumerRoutes(context, held, TopicRegex::names);

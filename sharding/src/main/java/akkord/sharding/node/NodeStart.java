@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.sharding.schema.RegistryLink;
 import akka.Done;
 import akka.actor.BootstrapSetup;
 import akka.actor.typed.ActorSystem;
@@ -336,7 +337,8 @@ final class NodeStart {
                 planes.logs(),
                 Version.TEXT,
                 BalancerHost.start(planes.actors(), balance),
-                SchemaRegistry.NONE,
+                new RegistryLink(
+                        planes.actors(), new RegistryLink.Node(settings.nodeId(), cache, balance.addresses())),
                 new DoorSecurity(checked.security().grpc(), AclAuthorizer.of(broker, cache), quotas),
                 () -> control.quorum().latest().voters());
     }

@@ -1,5 +1,6 @@
 package akkord.protocol.security.admin;
 
+import java.util.stream.Stream;
 import akka.actor.typed.ActorRef;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.controller.ControllerCommand;
@@ -18,6 +19,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.QuotaChange;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
@@ -84,6 +86,8 @@ public final class SecurityAdmin {
 
     public CompletionStage<List<SecurityResult>> createAcls(List<Acl> acls) {
         if (!authorizer.isEnabled()) return refused(acls, NO_AUTHORIZER);
+        Optional<Refusal> tooEarly = refusalOf(acls.stream().map(acl -> acl.pattern().type()));
+        if (tooEarly.isPresent()) return refused(acls, tooEarly.get());
         // Denials go first, so that between two parts no caller has a right that it lacks both before and after.
         List<Acl> ordered = acls.stream()
                 .sorted(Comparator.comparing(Acl::permission).reversed())
@@ -97,7 +101,16 @@ public final class SecurityAdmin {
 
     public CompletionStage<List<SecurityResult>> deleteAcls(List<AclFilter> filters) {
         if (!authorizer.isEnabled()) return refused(filters, NO_AUTHORIZER);
+        Optional<Refusal> tooEarly = refusalOf(filters.stream().map(AclFilter::type));
+        if (tooEarly.isPresent()) return refused(filters, tooEarly.get());
         return inParts(filters, filter -> 3L * filter.toString().length(), DeleteAcls::new);
+    }
+
+    /** Older nodes cannot read the type SUBJECT. */
+    private Optional<Refusal> refusalOf(Stream<ResourceType> types) {
+        return types.anyMatch(type -> type == ResourceType.SUBJECT)
+                ? Feature.SCHEMA_REGISTRY.refusalAt(metadata.image().featureLevel())
+                : Optional.empty();
     }
 
     /** @throws RefusedException {@link #NO_AUTHORIZER} */

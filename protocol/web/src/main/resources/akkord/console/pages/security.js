@@ -80,6 +80,7 @@ const OPERATIONS = {
   topic: ['read', 'write', 'describe', 'create', 'delete', 'alter', 'describe_configs', 'alter_configs', 'all'],
   group: ['read', 'describe', 'delete', 'describe_configs', 'alter_configs', 'all'],
   transactional_id: ['write', 'describe', 'all'],
+  subject: ['read', 'write', 'describe', 'delete', 'describe_configs', 'alter_configs', 'all'],
   cluster: ['describe', 'create', 'alter', 'describe_configs', 'alter_configs', 'cluster_action', 'idempotent_write', 'all'],
 };
 

@@ -22,7 +22,7 @@ public final class AclCommand {
 
     @Command(
             name = "allow",
-            description = "Allow a user operations on topics, groups, transactional ids or the cluster.",
+            description = "Allow a user operations on topics, groups, transactional ids, subjects or the cluster.",
             footer = {"", "Example:", "  akkord acl allow alice read,write --topic 'orders-*' --group billing"})
     void allow(@Mixin NodeCall node, @Mixin RuleOptions rules) throws InterruptedException {
         add(node, rules.rules(node, Acl.Permission.ALLOW));

@@ -39,6 +39,9 @@ final class RuleOptions {
     @Option(names = "--transactional-id", paramLabel = "NAME", description = "A transactional id, in the same way.")
     private final List<String> transactionalIds = new ArrayList<>();
 
+    @Option(names = "--subject", paramLabel = "NAME", description = "A subject of the schema registry, in the same way.")
+    private final List<String> subjects = new ArrayList<>();
+
     @Option(names = "--cluster", description = "The cluster itself.")
     private boolean cluster;
 
@@ -57,9 +60,10 @@ final class RuleOptions {
         topics.forEach(name -> resources.add(Resource.topic(name)));
         groups.forEach(name -> resources.add(Resource.group(name)));
         transactionalIds.forEach(name -> resources.add(Resource.transactionalId(name)));
+        subjects.forEach(name -> resources.add(Resource.subject(name)));
         if (cluster) resources.add(Resource.CLUSTER);
         if (resources.isEmpty())
-            throw node.misuse("Say what it is for: --topic, --group, --transactional-id or --cluster.");
+            throw node.misuse("Say what it is for: --topic, --group, --transactional-id, --subject or --cluster.");
         for (Operation operation : operations)
             if (resources.stream().noneMatch(resource -> fits(operation, resource)))
                 throw node.misuse(unfit(resources.get(0)));

@@ -1,5 +1,7 @@
 package akkord.protocol.services.common;
 
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SchemaException;
 import akka.grpc.GrpcServiceException;
 import akka.grpc.Trailers;
 import akka.grpc.internal.MissingParameterException;
@@ -121,6 +123,32 @@ public final class GrpcStatuses {
         };
     }
 
+    private static Status.Code code(SchemaError error) {
+        return switch (error) {
+            case SUBJECT_NOT_FOUND,
+                    VERSION_NOT_FOUND,
+                    SCHEMA_NOT_FOUND,
+                    SUBJECT_SOFT_DELETED,
+                    VERSION_SOFT_DELETED,
+                    CONFIG_NOT_SET,
+                    MODE_NOT_SET -> Status.Code.NOT_FOUND;
+            case INVALID_SCHEMA,
+                    INVALID_VERSION,
+                    INVALID_COMPATIBILITY,
+                    INVALID_MODE,
+                    INVALID_SUBJECT,
+                    ID_CONFLICT,
+                    TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
+            case SUBJECT_NOT_SOFT_DELETED,
+                    VERSION_NOT_SOFT_DELETED,
+                    INCOMPATIBLE,
+                    NOT_PERMITTED,
+                    REFERENCED,
+                    NOT_ENABLED -> Status.Code.FAILED_PRECONDITION;
+            case UNAVAILABLE -> Status.Code.UNAVAILABLE;
+        };
+    }
+
     /** For the part of an answer that was refused while the rest was not. */
     public static Failure failure(Refusal refusal) {
         return Failure.newBuilder()
@@ -155,6 +183,8 @@ public final class GrpcStatuses {
         if (cause instanceof GrpcServiceException known) return known.status();
         if (cause instanceof StatusRuntimeException known) return known.getStatus();
         if (cause instanceof StatusException known) return known.getStatus();
+        if (cause instanceof SchemaException refused)
+            return code(refused.error()).toStatus().withDescription(refused.getMessage());
         if (cause instanceof MissingParameterException)
             return Status.INVALID_ARGUMENT.withDescription("the call has ended without its message");
         if (cause instanceof InvalidProtocolBufferException)

@@ -1,5 +1,8 @@
 package akkord.protocol.services.node;
 
+import akkord.protocol.services.registry.RegistryContext;
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.services.registry.SchemasService;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -120,6 +123,7 @@ public final class NodeServices {
                 new Service<>(Query.name, Query.class, queries(system, context)),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
+                new Service<>(Schemas.name, Schemas.class, schemas(system, context)),
                 new Service<>(Groups.name, Groups.class, groups),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
                 new Service<>(Consumer.name, Consumer.class, consumer),
@@ -212,6 +216,13 @@ public final class NodeServices {
         return new ClusterService(
                 context.forCluster(),
                 new NodeConfigCalls(context.forCluster(), context.settings().file(), peers::of));
+    }
+
+    private static Schemas schemas(ActorSystem<?> system, DoorContext context) {
+        return new SchemasService(RegistryContext.of(
+                context.schemas(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.schema-registry-dispatcher")),
+                system.settings().config()));
     }
 
     private static Backups backups(ActorSystem<?> system, DoorContext context) {

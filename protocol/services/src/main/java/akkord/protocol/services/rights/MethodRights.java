@@ -1,5 +1,8 @@
 package akkord.protocol.services.rights;
 
+import akkord.protocol.grpc.v1.DeleteSchemaRequest;
+import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
+import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
 import static akkord.protocol.security.Operation.ALTER;
 import static akkord.protocol.security.Operation.ALTER_CONFIGS;
 import static akkord.protocol.security.Operation.DELETE;
@@ -10,6 +13,7 @@ import static akkord.protocol.security.Operation.WRITE;
 import static akkord.protocol.security.QuotaKind.CONSUMER_BYTE_RATE;
 import static akkord.protocol.security.QuotaKind.PRODUCER_BYTE_RATE;
 import static akkord.protocol.security.ResourceType.GROUP;
+import static akkord.protocol.security.ResourceType.SUBJECT;
 import static akkord.protocol.security.ResourceType.TOPIC;
 import static akkord.protocol.security.ResourceType.TRANSACTIONAL_ID;
 
@@ -111,6 +115,20 @@ public final class MethodRights {
                     .needs(READ, TOPIC, ListOpenTransactionsRequest::getTopic)
                     .shows(VisibleParts::openTransactions),
             row("Transactions/ForceAbort").checks(RequestChecks::forceAbort),
+            // schemas
+            row("Schemas/Register").checks(SchemaRights::register),
+            row("Schemas/Find").checks(SchemaRights::find),
+            row("Schemas/Check").checks(SchemaRights::check),
+            row("Schemas/Get").restricts(SchemaRights::get).shows(SchemaRights::schema),
+            row("Schemas/GetVersion").needs(READ, SUBJECT, GetSchemaVersionRequest::getSubject),
+            row("Schemas/ListSubjects").shows(SchemaRights::subjects),
+            row("Schemas/ListVersions").checks(SchemaRights::listVersions).shows(SchemaRights::versions),
+            row("Schemas/ListReferrers").needs(DESCRIBE, SUBJECT, ListSchemaReferrersRequest::getSubject),
+            row("Schemas/Delete").needs(DELETE, SUBJECT, DeleteSchemaRequest::getSubject),
+            row("Schemas/GetSettings").checks(SchemaRights::getSettings),
+            row("Schemas/UpdateSettings").checks(SchemaRights::updateSettings),
+            row("Schemas/Export").needsOnCluster(ALTER),
+            row("Schemas/ImportSchemas").needsOnCluster(ALTER),
             // the cluster
             row("Cluster/Describe").shows(VisibleParts::cluster),
             row("Cluster/Watch").needsOnCluster(DESCRIBE).shows(VisibleEvents::event),

@@ -1,5 +1,6 @@
 package akkord.protocol.services.security;
 
+import java.util.ArrayList;
 import akkord.protocol.controller.ControllerCommand.SecurityResult;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -23,6 +24,7 @@ import akkord.protocol.grpc.v1.SetUserRequest;
 import akkord.protocol.grpc.v1.SetUserResponse;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Acl;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.ScramCredential;
 import akkord.protocol.security.ScramMechanism;
@@ -98,7 +100,9 @@ public final class SecurityService implements Security {
 
     @Override
     public CompletionStage<ListAclsResponse> listAcls(ListAclsRequest in) {
-        List<Acl> found = admin.describeAcls(SecurityMessages.filter(in));
+        AclFilter filter = SecurityMessages.filter(in);
+        List<Acl> found = new ArrayList<>(admin.describeAcls(filter));
+        if (filter.type() == null) found.addAll(admin.describeAcls(filter.withType(ResourceType.SUBJECT)));
         return CompletableFuture.completedFuture(ListAclsResponse.newBuilder()
                 .addAllRules(SecurityMessages.rules(found.stream()))
                 .build());

@@ -1,5 +1,7 @@
 package akkord.protocol.door.grpc;
 
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.grpc.v1.SchemasHandlerFactory;
 import akkord.protocol.grpc.health.v1.Health;
 import akkord.protocol.grpc.health.v1.HealthHandlerFactory;
 import akkord.protocol.grpc.v1.Backups;
@@ -42,6 +44,7 @@ final class GrpcServices {
             new ServiceRow<>(Query.description, Query.class, QueryHandlerFactory::create),
             new ServiceRow<>(Topics.description, Topics.class, TopicsHandlerFactory::create),
             new ServiceRow<>(Monitor.description, Monitor.class, MonitorHandlerFactory::create),
+            new ServiceRow<>(Schemas.description, Schemas.class, SchemasHandlerFactory::create),
             new ServiceRow<>(Groups.description, Groups.class, GroupsHandlerFactory::create),
             new ServiceRow<>(Transactions.description, Transactions.class, TransactionsHandlerFactory::create),
             new ServiceRow<>(Consumer.description, Consumer.class, ConsumerHandlerFactory::create),

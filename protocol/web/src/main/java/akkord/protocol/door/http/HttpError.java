@@ -1,5 +1,6 @@
 package akkord.protocol.door.http;
 
+import akkord.protocol.schema.SchemaException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpResponse;
@@ -31,6 +32,7 @@ public final class HttpError extends RuntimeException {
     public static HttpError of(Throwable failure) {
         Throwable cause = GrpcStatuses.cause(failure);
         if (cause instanceof HttpError known) return known;
+        if (cause instanceof SchemaException refused) return new HttpError(refused.error().code(), refused.getMessage());
         CallFailure call = CallFailure.of(PortStatuses.translate(cause));
         return new HttpError(code(call), call.getMessage());
     }

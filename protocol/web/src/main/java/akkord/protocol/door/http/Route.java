@@ -49,6 +49,10 @@ public record Route(
         return new Builder("POST", path, summary);
     }
 
+    public static Builder put(String path, String summary) {
+        return new Builder("PUT", path, summary);
+    }
+
     public static Builder delete(String path, String summary) {
         return new Builder("DELETE", path, summary);
     }

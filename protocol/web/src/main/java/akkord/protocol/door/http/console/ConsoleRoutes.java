@@ -1,5 +1,13 @@
 package akkord.protocol.door.http.console;
 
+import akkord.protocol.grpc.v1.DeleteSchemaRequest;
+import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
+import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
+import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
+import akkord.protocol.grpc.v1.ListSubjectsRequest;
+import akkord.protocol.grpc.v1.RegisterSchemaRequest;
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
 import static akkord.protocol.door.http.console.JsonMethods.streaming;
 import static akkord.protocol.door.http.console.JsonMethods.unary;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -129,6 +137,13 @@ public final class ConsoleRoutes {
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
                 unary(Groups.class, "Delete", DeleteGroupRequest::getDefaultInstance, Groups::delete),
+                streaming(Schemas.class, "ListSubjects", ListSubjectsRequest::getDefaultInstance, Schemas::listSubjects),
+                streaming(Schemas.class, "ListVersions", ListSchemaVersionsRequest::getDefaultInstance, Schemas::listVersions),
+                unary(Schemas.class, "GetVersion", GetSchemaVersionRequest::getDefaultInstance, Schemas::getVersion),
+                unary(Schemas.class, "Register", RegisterSchemaRequest::getDefaultInstance, Schemas::register),
+                unary(Schemas.class, "Delete", DeleteSchemaRequest::getDefaultInstance, Schemas::delete),
+                unary(Schemas.class, "GetSettings", GetSchemaSettingsRequest::getDefaultInstance, Schemas::getSettings),
+                unary(Schemas.class, "UpdateSettings", UpdateSchemaSettingsRequest::getDefaultInstance, Schemas::updateSettings),
                 unary(Transactions.class, "List", ListTransactionsRequest::getDefaultInstance, Transactions::list),
                 unary(
                         Transactions.class,

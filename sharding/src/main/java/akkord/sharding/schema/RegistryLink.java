@@ -1,0 +1,158 @@
+package akkord.sharding.schema;
+
+import akkord.sharding.ask.Asks;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.function.IntFunction;
+import java.util.List;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.NodeStatus;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.schema.SchemaCache;
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SchemaException;
+import akkord.protocol.schema.SchemaLookup;
+import akkord.protocol.schema.SchemaMessage;
+import akkord.protocol.schema.SchemaRegistry;
+import akkord.protocol.schema.SchemaReply;
+import akkord.protocol.schema.SchemaRequest;
+import java.util.concurrent.TimeUnit;
+import akka.actor.Address;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.schema.SchemaMessage.Command;
+import akkord.protocol.schema.SchemaMessage.Invalidate;
+import akkord.protocol.schema.SchemaMessage.Invalidated;
+import akkord.sharding.schema.RegistryHost.Forward;
+import com.typesafe.config.Config;
+
+/** This node's {@link SchemaRegistry}: sends each request to the controller's node, and retries it while the registry moves. */
+public final class RegistryLink implements SchemaRegistry {
+
+    static final String SETTINGS = "akkord.schema-registry";
+
+    /** After this, a request that may be repeated is sent again, because the controller may have moved. */
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final long RETRY_PAUSE_MILLIS = 100;
+
+    /** @param addresses the cluster address of a node, by its id */
+    public record Node(int id, MetadataCache metadata, IntFunction<Optional<Address>> addresses) {}
+
+    private final ActorSystem<?> system;
+    private final Node node;
+    private final Config config;
+    private final Duration timeout;
+    private final int requestsMax;
+    private final ActorRef<SchemaMessage> host;
+    private final AtomicInteger requests = new AtomicInteger();
+    private volatile @Nullable SchemaCache cache;
+
+    public RegistryLink(ActorSystem<?> system, Node node) {
+        this.system = system;
+        this.node = node;
+        config = system.settings().config().getConfig(SETTINGS);
+        timeout = config.getDuration("request-timeout");
+        requestsMax = config.getInt("requests-max");
+        host = system.systemActorOf(RegistryHost.create(node, this::onInvalidate), RegistryHost.NAME, Props.empty());
+    }
+
+    @Override
+    public SchemaLookup lookup() {
+        SchemaCache existing = cache;
+        return existing != null ? existing : createCache();
+    }
+
+    private synchronized SchemaCache createCache() {
+        SchemaCache created = cache;
+        if (created == null) {
+            long bytes = config.getBytes("cache-size");
+            SchemaCache.Limits limits = new SchemaCache.Limits(
+                    bytes > 0 ? bytes : Runtime.getRuntime().maxMemory() / 10,
+                    config.getDuration("cache-refresh-interval").toNanos());
+            created = new SchemaCache(this, limits, System::nanoTime);
+            cache = created;
+        }
+        return created;
+    }
+
+    private void onInvalidate(Invalidate changed) {
+        SchemaCache existing = cache;
+        if (existing != null) existing.invalidate(changed.subjects(), changed.ids());
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the registry answers each request with its type of reply, or refuses it
+    public <R extends SchemaReply> CompletableFuture<R> ask(SchemaRequest.For<R> request) {
+        Optional<Refusal> tooEarly =
+                Feature.SCHEMA_REGISTRY.refusalAt(node.metadata().image().featureLevel());
+        if (tooEarly.isPresent())
+            return CompletableFuture.failedFuture(
+                    new SchemaException(SchemaError.NOT_ENABLED, tooEarly.get().message()));
+        CompletableFuture<SchemaReply> reply = new CompletableFuture<>();
+        if (requests.incrementAndGet() <= requestsMax) attempt(request, System.nanoTime() + timeout.toNanos(), reply);
+        else
+            reply.complete(unavailable("this node has " + requestsMax + " requests to the schema registry in flight ("
+                    + SETTINGS + ".requests-max); try again"));
+        return reply.thenApply(answer -> {
+            requests.decrementAndGet();
+            if (answer instanceof SchemaReply.Refused refused)
+                throw new SchemaException(refused.error(), refused.message());
+            return (R) answer;
+        });
+    }
+
+    private void attempt(SchemaRequest request, long deadlineNanos, CompletableFuture<SchemaReply> result) {
+        send(request).whenComplete((reply, lost) -> {
+            boolean isFinal = lost == null
+                    && !(reply instanceof SchemaReply.Refused refused && refused.error() == SchemaError.UNAVAILABLE);
+            if (isFinal) result.complete(reply);
+            else if (!request.repeatable())
+                result.complete(unavailable("the schema registry did not confirm the change, which may have been made"));
+            else if (System.nanoTime() - deadlineNanos >= 0)
+                result.complete(unavailable("the schema registry did not answer within " + timeout.toMillis()
+                        + " ms; it needs a majority of the journal's voters"));
+            else
+                CompletableFuture.delayedExecutor(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> attempt(request, deadlineNanos, result));
+        });
+    }
+
+    private CompletableFuture<SchemaReply> send(SchemaRequest request) {
+        int controller = node.metadata().image().controllerNode();
+        if (controller < 0) return CompletableFuture.completedFuture(unavailable("the cluster has no controller"));
+        // The registry on this node refuses the commands that it loses, and a large one needs seconds to recover.
+        boolean mayBeLost = controller != node.id();
+        return Asks.<SchemaMessage, SchemaReply>ask(
+                system,
+                host,
+                request.repeatable() && mayBeLost ? ATTEMPT_TIMEOUT : timeout,
+                replyTo -> new Forward(controller, new Command(request, replyTo)));
+    }
+
+    private static SchemaReply unavailable(String message) {
+        return new SchemaReply.Refused(SchemaError.UNAVAILABLE, message);
+    }
+
+    @Override
+    public CompletableFuture<Void> invalidate(List<String> subjects, List<Integer> ids) {
+        MetadataImage image = node.metadata().image();
+        if (!image.allows(Feature.SCHEMA_REGISTRY)) return CompletableFuture.completedFuture(null);
+        Duration atMost = config.getDuration("invalidation-timeout");
+        return CompletableFuture.allOf(image.nodes().values().stream()
+                .filter(other -> other.id() == node.id() || other.status() == NodeStatus.UP)
+                .map(other -> Asks.<SchemaMessage, Invalidated>ask(
+                                system,
+                                host,
+                                atMost,
+                                replyTo -> new Forward(other.id(), new Invalidate(subjects, ids, replyTo)))
+                        .handle((done, silent) -> true))
+                .toArray(CompletableFuture[]::new));
+    }
+}
