@@ -300,6 +300,40 @@ step('the page of another site deletes no topic, and the console does', async (t
   assert.equal((await post('Topics/Describe', '{"name":"orders"}')).status, 404);
 });
 
+step('schemas are registered, compared and deleted', async () => {
+  const order = (...fields) => JSON.stringify({ type: 'record', name: 'Order', doc: MARKUP, fields });
+  const id = { name: 'id', type: 'long' };
+  await visit('schemas');
+  await press('Register schema');
+  await fill({ subject: 'orders/€ value', schema: order(id, { name: 'note', type: 'string' }) });
+  await submit('Register');
+  await see('"note"', region('Version 1'));
+  await press('New version');
+  await fill({ schema: order(id, { name: 'total', type: 'int' }) });
+  await press('Register', dialog);
+  await see(/incompatible.*total/, dialog.getByRole('alert'));
+  await fill({ schema: order(id, { name: 'total', type: 'int', default: 0 }) });
+  await submit('Register');
+  await see('1 line added and 1 removed since version 1', region('Version 2'));
+  assert.match(await page.innerText('.diff ins'), /"total"/);
+  assert.match(await page.innerText('.diff del'), /"note"/);
+  assert.equal(await planted(), 0);
+
+  await press('Compatibility');
+  await dialog.getByLabel('Level').selectOption('FULL_TRANSITIVE');
+  await submit('Save');
+  await see('compatibility: full, transitive');
+  await press('Delete version 2');
+  await submit('Delete');
+  await see('1 version');
+  await press('Delete');
+  await fill({ confirmation: 'orders/€ value' });
+  await submit('Delete');
+  await see('No schema is registered.');
+  await press('Deleted too');
+  await page.getByRole('link', { name: 'orders/€ value' }).waitFor();
+});
+
 step('wrong requests get a code and a sentence', async () => {
   for (const body of ['{', '[]', '{"nome":1}', '{"partitions":"many"}', '{"name":{}}', '{"config":{"a":null}}']) {
     const answer = await post('Topics/Create', body);

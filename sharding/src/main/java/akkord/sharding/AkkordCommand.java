@@ -1,5 +1,6 @@
 package akkord.sharding;
 
+import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.backup.BackupCommand;
 import akkord.sharding.cli.backup.RestoreCommand;
 import akkord.sharding.cli.cluster.ClusterCommand;
@@ -41,6 +42,7 @@ public final class AkkordCommand implements Runnable {
             QueryCommand.class,
             GroupCommand.class,
             TransactionCommand.class,
+            SchemaCommand.class,
             ClusterCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

@@ -1,5 +1,6 @@
 package akkord.system.http;
 
+import java.nio.file.Files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,10 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
+import com.google.common.collect.ObjectArrays;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -56,6 +61,18 @@ class HttpRightsTest {
             "GET /openapi.json",
             "GET /brokers",
             "GET /topics",
+            "GET /subjects",
+            "GET /schemas",
+            "GET /schemas/types",
+            "GET /schemas/ids/{id}/subjects",
+            "GET /schemas/ids/{id}/versions",
+            "GET /contexts",
+            "GET /associations/resources/{namespace}/{name}",
+            "GET /config",
+            "GET /mode",
+            "POST /console/api/Schemas/ListSubjects",
+            "POST /console/api/Schemas/ListVersions",
+            "POST /console/api/Schemas/GetSettings",
             "GET /console/session",
             "POST /console/api/Cluster/Describe",
             "POST /console/api/Topics/List",
@@ -78,6 +95,8 @@ class HttpRightsTest {
             "{'records':[{}]}",
             "/topics/{topic}/partitions/{partition}",
             "{'records':[{}]}");
+
+    private static final String SCHEMA = "{'schema':'\\'string\\''}";
 
     private static RunningNode node;
     private static Admin kafka;
@@ -106,6 +125,7 @@ class HttpRightsTest {
                         + "\";"));
         admin = new Http(node.server(), "Authorization", basic("admin"));
         admin.produce(SECRET, 0, 0, 1);
+        admin.post("/subjects/" + SECRET + "/versions", SCHEMA).succeeded();
         RestConsumer.of(admin, SECRET, "'name':'" + SECRET + "'")
                 .subscribe(SECRET)
                 .take(1);
@@ -150,6 +170,33 @@ class HttpRightsTest {
                 .isOne();
         assertThat(new RestConsumer(admin, "/consumers/" + SECRET + "/instances/" + SECRET).partitions())
                 .isOne();
+    }
+
+    @Test
+    void aclsOfSubjectsLimitTheRegistryAndAreHiddenFromKafkasTools(@TempDir Path folder) throws IOException {
+        Http author = user("author");
+        String[] asAdmin = {"--user", "admin", "--password-file", Files.writeString(folder.resolve("password"), PASSWORD).toString()};
+        node.run(ObjectArrays.concat("acl allow author read,write --subject team-*".split(" "), asAdmin, String.class))
+                .succeeded();
+        String referrer = "{'schema':'\\'int\\'','references':[{'name':'a','subject':'" + SECRET + "','version':1}]}";
+
+        author.get("/schemas/ids/1").refused(40301, "READ on a subject that has schema 1");
+        author.post("/subjects/other/versions", SCHEMA).refused(40301, "WRITE on subject other");
+        author.post("/subjects/team-a/versions", referrer).refused(40301, "READ on subject " + SECRET);
+        author.post("/subjects/team-a/versions", "{'schema':'\\'int\\'','id':9}").refused(40301, "ALTER on the cluster");
+        author.post("/subjects/team-a/versions", SCHEMA).succeeded();
+        author.get("/schemas/ids/1").succeeded();
+        author.delete("/subjects/team-a").refused(40301, "DELETE on subject team-a");
+        for (String list : List.of("/subjects", "/schemas", "/schemas/ids/1/subjects", "/schemas/ids/1/versions"))
+            assertThat(author.get(list).text()).contains("team-a").doesNotContain(SECRET);
+
+        AclBindingFilter ofAuthor = new AclBindingFilter(
+                ResourcePatternFilter.ANY,
+                new AccessControlEntryFilter("User:author", null, AclOperation.ANY, AclPermissionType.ANY));
+        assertThat(Http.await(kafka.describeAcls(ofAuthor).values().toCompletionStage())).isEmpty();
+        assertThat(Http.await(kafka.deleteAcls(List.of(ofAuthor)).all().toCompletionStage())).isEmpty();
+        assertThat(node.run(ObjectArrays.concat(new String[] {"acl", "list"}, asAdmin, String.class)).out())
+                .contains("team-");
     }
 
     @Test
@@ -203,11 +250,16 @@ class HttpRightsTest {
                 .path()
                 .replace("{folder}/{file}", "core/api.js")
                 .replaceAll("\\{(partition|offset)}", "0")
+                .replaceAll("\\{(id|version)}", "1")
                 .replaceAll("\\{\\w+}", SECRET);
-        return as.send(
-                operation.method(),
-                path,
-                operation.method().equals("POST") ? BODIES.getOrDefault(operation.path(), "") : "");
+        return as.send(operation.method(), path, body(operation));
+    }
+
+    private static String body(Description.Operation operation) {
+        String path = operation.path();
+        if (operation.method().equals("PUT")) return path.startsWith("/mode") ? "{'mode':'READONLY'}" : "{'compatibility':'NONE'}";
+        if (!operation.method().equals("POST")) return "";
+        return path.contains("/subjects/") ? SCHEMA : BODIES.getOrDefault(path, "");
     }
 
     private static Http user(String name) {

@@ -60,7 +60,9 @@ public final class Backup {
                     cut.getTopicsList().stream()
                             .filter(topic -> !topic.getCompacted())
                             .toList()));
-            BackupContents contents = TopicSelection.withTopics(cut, copied);
+            BackupContents.Builder whole = TopicSelection.withTopics(cut, copied).toBuilder();
+            SchemaBackup.take(cluster, folder.schemas()).ifPresent(whole::setSchemas);
+            BackupContents contents = whole.build();
             folder.finish(contents);
             return contents;
         }

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * A backup's files. {@code records/} holds each partition's batches as they were in its log. {@code manifest} describes
+ * A backup's files. {@code records/} holds each partition's batches as they were in its log, and the schemas. {@code manifest} describes
  * the backup and is written last, so a backup without it is unfinished.
  */
 public final class BackupFolder {
@@ -30,6 +30,9 @@ public final class BackupFolder {
     private static final String MANIFEST = "manifest";
     private static final String RECORDS = "records";
     private static final String FORMAT = "# Akkord backup, format 1\n";
+    /** Versions that know no schemas refuse this format, instead of restoring records without their schemas. */
+    private static final String FORMAT_WITH_SCHEMAS = "# Akkord backup, format 2\n";
+
     private static final String CHECKSUM = "# crc32c ";
 
     private final Path path;
@@ -65,10 +68,14 @@ public final class BackupFolder {
         return path.resolve(RECORDS).resolve(TopicId.parse(topic.getId()) + "-" + partition.getPartition() + ".log");
     }
 
+    Path schemas() {
+        return path.resolve(RECORDS).resolve("schemas");
+    }
+
     /** Writes the manifest durably, which completes the backup. The partition files are already synced. */
     void finish(BackupContents contents) throws IOException {
         forceNames(path.resolve(RECORDS));
-        String text = FORMAT + TextFormat.printer().printToString(contents);
+        String text = (contents.hasSchemas() ? FORMAT_WITH_SCHEMAS : FORMAT) + TextFormat.printer().printToString(contents);
         Path partial = Files.writeString(path.resolve(MANIFEST + ".partial"), text + checksumLine(text));
         try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
             file.force(true);
@@ -103,7 +110,13 @@ public final class BackupFolder {
         BackupContents contents = TopicSelection.of(manifest(), topics, "backup");
         for (BackupTopic topic : contents.getTopicsList())
             for (BackupPartition partition : topic.getPartitionsList())
-                if (partition.getBytes() > 0) verify(topic, partition);
+                if (partition.getBytes() > 0) verify(
+                        topic.getName() + "-" + partition.getPartition(),
+                        file(topic, partition),
+                        partition.getBytes(),
+                        partition.getCrc32C());
+        if (contents.hasSchemas())
+            verify("the schemas", schemas(), contents.getSchemas().getBytes(), contents.getSchemas().getCrc32C());
         return contents;
     }
 
@@ -118,22 +131,21 @@ public final class BackupFolder {
         String text = whole.substring(0, Math.max(0, whole.lastIndexOf(CHECKSUM)));
         if (!whole.equals(text + checksumLine(text)))
             throw new BackupException("The backup is damaged: " + file + " does not have its checksum.");
-        if (!text.startsWith(FORMAT))
+        if (!text.startsWith(FORMAT) && !text.startsWith(FORMAT_WITH_SCHEMAS))
             throw new BackupException(
                     "The backup in " + path + " has a format that only a newer version of Akkord reads.");
         return TextFormat.parse(text, BackupContents.class);
     }
 
-    private void verify(BackupTopic topic, BackupPartition partition) throws IOException {
-        Path file = file(topic, partition);
-        String damaged = "The backup of " + topic.getName() + "-" + partition.getPartition() + " is damaged: " + file;
+    private static void verify(String what, Path file, long bytes, int crc32c) throws IOException {
+        String damaged = "The backup of " + what + " is damaged: " + file;
         if (!Files.exists(file)) throw new BackupException(damaged + " is missing.");
-        if (Files.size(file) != partition.getBytes())
+        if (Files.size(file) != bytes)
             throw new BackupException(
-                    damaged + " has " + Files.size(file) + " bytes instead of " + partition.getBytes() + ".");
+                    damaged + " has " + Files.size(file) + " bytes instead of " + bytes + ".");
         try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
             in.transferTo(OutputStream.nullOutputStream());
-            if ((int) in.getChecksum().getValue() != partition.getCrc32C())
+            if ((int) in.getChecksum().getValue() != crc32c)
                 throw new BackupException(damaged + " does not have its checksum.");
         }
     }

@@ -138,6 +138,11 @@ public final class AkkordClient implements AutoCloseable {
         return talk(Methods.CONSUME, ConsumeRequest.newBuilder().setJoin(join).build());
     }
 
+    /** Opens a call with one request and a stream of responses. */
+    public <Q, R> AnswerStream<Q, R> stream(MethodDescriptor<Q, R> method, Q request) {
+        return new AnswerStream<>(channel.newCall(method, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
+    }
+
     /** Opens a bidirectional streaming call. */
     public <Q, R> AnswerStream<Q, R> talk(MethodDescriptor<Q, R> method, Q first) {
         return AnswerStream.talk(channel.newCall(method, CallOptions.DEFAULT), first, ANSWERS_AHEAD, server);

@@ -196,7 +196,7 @@ public final class Methods {
         return method(MethodType.UNARY, name, request, response);
     }
 
-    private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> method(
+    static <Q extends Message, R extends Message> MethodDescriptor<Q, R> method(
             MethodType type, String name, Q request, R response) {
         return MethodDescriptor.<Q, R>newBuilder()
                 .setType(type)

@@ -245,13 +245,12 @@ final class RegistryChanges {
         int added = 0;
         for (VersionEntry entry : request.versions()) {
             SubjectVersion version = entry.version();
-            requireOwnId(version.id(), entry.content().fingerprint());
-            if (state.version(version.subject(), version.version())
-                    .filter(existing -> existing.id() == version.id())
-                    .isPresent()) continue;
-            requireReferences(entry.content(), true);
-            add(version, entry.content());
-            added++;
+            try {
+                if (importVersion(version, entry.content())) added++;
+            } catch (SchemaException conflict) {
+                throw new SchemaException(
+                        conflict.error(), describe(version.subject(), version.version()) + ": " + conflict.getMessage());
+            }
         }
         for (SubjectConfig config : request.configs()) {
             if (!state.config(config.subject()).equals(SubjectConfig.none(config.subject()))) continue;
@@ -260,6 +259,17 @@ final class RegistryChanges {
         }
         reserve(request.retired(), request.nextId());
         return new SchemaReply.Imported(added);
+    }
+
+    /** False if the registry has the version already. */
+    private boolean importVersion(SubjectVersion version, SchemaContent schema) {
+        requireOwnId(version.id(), schema.fingerprint());
+        if (state.version(version.subject(), version.version())
+                .filter(existing -> existing.id() == version.id())
+                .isPresent()) return false;
+        requireReferences(schema, true);
+        add(version, schema);
+        return true;
     }
 
     private void reserve(List<RetiredId> retired, int nextId) {

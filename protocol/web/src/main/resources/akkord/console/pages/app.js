@@ -14,6 +14,8 @@ import { NodePage } from './node.js';
 import { Security } from './security.js';
 import { SignIn } from './sign-in.js';
 import { Story } from './story.js';
+import { Subject } from './subject.js';
+import { Subjects } from './subjects.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
 import { Transaction, Transactions } from './transactions.js';
@@ -23,6 +25,7 @@ const SECTIONS = [
   { id: 'cluster', title: 'Cluster', All: Cluster, One: NodePage, titleOf: (id) => `Node ${id}` },
   { id: 'topics', title: 'Topics', All: Topics, One: Topic },
   { id: 'groups', title: 'Groups', All: Groups, One: Group },
+  { id: 'schemas', title: 'Schemas', All: Subjects, One: Subject },
   { id: 'story', title: 'Story', All: Story },
   { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
   { id: 'balance', title: 'Balance', All: Balance },

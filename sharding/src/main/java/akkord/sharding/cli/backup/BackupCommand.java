@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** {@code akkord backup}. */
 @Command(
         name = "backup",
-        description = "Copy topics, settings and groups into a folder while the cluster runs.",
+        description = "Copy topics, schemas, settings and groups into a folder while the cluster runs.",
         footer = {
             "",
             "Each transaction is in the copy whole or not at all, and no group is ahead of",

@@ -25,7 +25,9 @@ final class BackupOutput implements BackupListener, AutoCloseable {
                 .flatMap(topic -> topic.getPartitionsList().stream())
                 .mapToLong(BackupPartition::getBytes)
                 .sum();
-        return Quantities.count(contents.getTopicsCount(), "topic") + " (" + Quantities.size(bytes) + ") and "
+        return Quantities.count(contents.getTopicsCount(), "topic") + " (" + Quantities.size(bytes) + ")"
+                + (contents.hasSchemas() ? ", " + Quantities.count(contents.getSchemas().getVersions(), "schema version") : "")
+                + " and "
                 + Quantities.count(contents.getGroupsCount(), "group") + " as of "
                 + Instant.ofEpochMilli(contents.getTakenMs());
     }

@@ -1,5 +1,6 @@
 package akkord.sharding.cli.backup;
 
+import akkord.sharding.backup.SchemaRestore;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.sharding.backup.BackupFolder;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Spec;
 /** {@code akkord restore}. */
 @Command(
         name = "restore",
-        description = "Bring the topics, settings and groups of a backup into a running cluster.",
+        description = "Bring the topics, schemas, settings and groups of a backup into a running cluster.",
         footer = {
             "",
             "The backup is checked first. Its topics must not be there; start their clients",
@@ -36,6 +37,12 @@ import picocli.CommandLine.Spec;
             "  akkord restore /backups/monday --topic orders --config retention.ms=-1"
         })
 public final class RestoreCommand implements Callable<Integer> {
+
+    enum SchemaChoice {
+        ALL,
+        TOPICS,
+        NONE
+    }
 
     @Mixin
     private final Connection connection = new Connection();
@@ -65,6 +72,12 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "A setting that the topics get in place of their own.")
     private Map<String, String> config = new TreeMap<>();
 
+    @Option(
+            names = "--schemas",
+            paramLabel = "all|topics|none",
+            description = "Which subjects to restore; topics: those whose names begin with a restored topic's and a dash (default: all, or topics with --topic).")
+    private @Nullable SchemaChoice schemas;
+
     @Option(names = "--dry-run", description = "Check the backup and the cluster; change nothing.")
     private boolean dryRun;
 
@@ -76,11 +89,25 @@ public final class RestoreCommand implements Callable<Integer> {
         try (AkkordClient node = connection.open();
                 BackupOutput output = new BackupOutput(Invocation.err(spec))) {
             Restore restore = new Restore(node, files, contents);
+            SchemaRestore registry = new SchemaRestore(node, files, contents, subject -> isRestored(subject, contents));
             restore.check();
+            if (schemas() != SchemaChoice.NONE) registry.check();
+            if (!dryRun && schemas() != SchemaChoice.NONE) registry.run(System.currentTimeMillis());
             if (!dryRun) restore.run(output);
         }
-        Invocation.out(spec).println((dryRun ? "Would restore " : "Restored ") + BackupOutput.summary(contents) + ".");
+        Invocation.out(spec).println((dryRun ? "Would restore " : "Restored ") + BackupOutput.summary(
+                schemas() == SchemaChoice.ALL ? contents : contents.toBuilder().clearSchemas().build()) + ".");
         return 0;
+    }
+
+    private SchemaChoice schemas() {
+        if (schemas != null) return schemas;
+        return topics.isEmpty() ? SchemaChoice.ALL : SchemaChoice.TOPICS;
+    }
+
+    private boolean isRestored(String subject, BackupContents contents) {
+        return schemas() == SchemaChoice.ALL
+                || contents.getTopicsList().stream().anyMatch(topic -> subject.startsWith(topic.getName() + "-"));
     }
 
     private BackupContents asAsked(BackupContents stored) {

@@ -23,6 +23,7 @@ import static akkord.protocol.security.Operation.READ;
 import static akkord.protocol.security.Operation.WRITE;
 
 import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourcePattern;
 import akkord.protocol.security.ResourceType;
 
 /** The checks and filters of the service {@code Schemas}. READ on a subject includes the texts that its schemas reference. */
@@ -55,6 +56,7 @@ final class SchemaRights {
 
     /** Asks for the schema's subjects, which {@link #schema} checks, unless the caller may read every subject. */
     static GetSchemaRequest get(Rights rights, GetSchemaRequest request) {
+        if (!rights.allowsAny(READ, ResourceType.SUBJECT)) rights.require(READ, Resource.subject(ResourcePattern.WILDCARD));
         return rights.allowsAll(READ, ResourceType.SUBJECT) ? request : request.toBuilder().setWithSubjects(true).build();
     }
 

@@ -49,6 +49,9 @@ class EveryMethodTest {
     private static final Set<String> LISTS =
             Set.of("Topics/List", "Groups/List", "Transactions/List", "Cluster/Describe");
 
+    /** The same, but this node has no registry to answer them. HttpRightsTest checks their answers. */
+    private static final Set<String> SCHEMA_LISTS = Set.of("Schemas/ListSubjects", "Schemas/ListVersions");
+
     private static SecuredDoor door;
 
     @BeforeAll
@@ -108,6 +111,7 @@ class EveryMethodTest {
         long version = door.running.node.image().version();
         for (Map.Entry<String, MethodDescriptor> method : ProtoMethods.all().entrySet()) {
             String name = method.getKey();
+            if (SCHEMA_LISTS.contains(name.replace("akkord.v1.", ""))) continue;
             var input = method.getValue().getInputType();
             Message answer = ProtoMethods.empty(method.getValue().getOutputType());
             String existing = outcome(nobody, name, ProtoMethods.filled(input, field -> SECRET), answer);
@@ -142,7 +146,7 @@ class EveryMethodTest {
         for (Map.Entry<String, MethodDescriptor> method : ProtoMethods.all().entrySet()) {
             MethodRow row = MethodRights.rows().get(method.getKey());
             if (row.audience() == MethodRow.Audience.NODES) continue;
-            for (String named : List.of("topic", "topics", "group", "transactional_id")) {
+            for (String named : List.of("topic", "topics", "group", "transactional_id", "subject")) {
                 Message request = ProtoMethods.filled(
                         method.getValue().getInputType(), field -> field.equals(named) ? SECRET : "open");
                 if (request.toString().contains(SECRET))

@@ -1,0 +1,151 @@
+package akkord.sharding.backup;
+
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.AnswerStream;
+import java.util.ArrayDeque;
+import akkord.protocol.grpc.v1.BackupContents;
+import java.io.BufferedInputStream;
+import akkord.protocol.grpc.v1.ExportSchemasRequest;
+import akkord.protocol.grpc.v1.ExportSchemasResponse;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.io.IOException;
+import akkord.protocol.grpc.v1.ImportSchemasRequest;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import akkord.protocol.grpc.v1.SchemaImport;
+import akkord.sharding.client.SchemaMethods;
+import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.sharding.client.ServerRefusedException;
+import java.util.Set;
+import akkord.protocol.schema.SubjectConfig;
+import com.google.common.hash.Hashing;
+import java.util.function.Predicate;
+
+/** Restores the schemas of a backup with their ids. It only adds: versions and settings that the cluster has are kept. */
+public final class SchemaRestore {
+
+    /** The original cluster may have given further ids after the backup, which clients and records still hold. */
+    private static final long IDS_SKIPPED = 100_000;
+
+    private record Key(String subject, int version) {
+        static Key of(SchemaVersion version) {
+            return new Key(version.getSubject(), version.getVersion());
+        }
+    }
+
+    private interface PageReader {
+        void read(ExportSchemasResponse page) throws IOException, InterruptedException;
+    }
+
+    private final AkkordClient node;
+    private final BackupFolder folder;
+    private final BackupContents contents;
+    private final Predicate<String> subjects;
+
+    /** @param subjects the subjects to restore; versions that they reference come with them. The empty name is the registry's settings */
+    public SchemaRestore(AkkordClient node, BackupFolder folder, BackupContents contents, Predicate<String> subjects) {
+        this.node = node;
+        this.folder = folder;
+        this.contents = contents;
+        this.subjects = subjects;
+    }
+
+    /** Refuses a cluster in which an id or version of the backup means another schema. Changes nothing. */
+    public void check() throws IOException, InterruptedException {
+        if (!contents.hasSchemas()) return;
+        Set<Key> selected = selected();
+        Map<Integer, Long> hashes = new HashMap<>();
+        Map<Key, Integer> ids = new HashMap<>();
+        read(page -> page.getVersionsList().stream()
+                .filter(version -> selected.contains(Key.of(version)))
+                .forEach(version -> {
+                    hashes.put(version.getId(), hash(version));
+                    ids.put(Key.of(version), version.getId());
+                }));
+        Retries.of(() -> {
+            try (AnswerStream<ExportSchemasRequest, ExportSchemasResponse> pages =
+                    node.stream(SchemaMethods.EXPORT, ExportSchemasRequest.getDefaultInstance())) {
+                for (ExportSchemasResponse page = SchemaBackup.next(pages); page != null; page = SchemaBackup.next(pages))
+                    for (SchemaVersion present : page.getVersionsList()) requireSame(present, hashes, ids);
+            }
+            return true;
+        });
+    }
+
+    private static void requireSame(SchemaVersion present, Map<Integer, Long> hashes, Map<Key, Integer> ids) throws BackupException {
+        String advice = " than in the backup. Restore into another cluster, or leave the schemas out with --schemas none.";
+        if (hashes.getOrDefault(present.getId(), hash(present)) != hash(present))
+            throw new BackupException("In this cluster the id " + present.getId() + " names another schema" + advice);
+        if (ids.getOrDefault(Key.of(present), present.getId()) != present.getId())
+            throw new BackupException("In this cluster version " + present.getVersion() + " of the subject " + present.getSubject()
+                    + " has another schema" + advice);
+    }
+
+    private static long hash(SchemaVersion version) {
+        return Hashing.sha256().hashBytes(version.getSchema().toByteArray()).asLong();
+    }
+
+    /** Call it after {@link #check}, and before the topics are filled. Can be repeated. */
+    public void run(long nowMillis) throws IOException, InterruptedException {
+        try {
+            send(ImportSchemasRequest.newBuilder().setNextId(nextId(contents, nowMillis)));
+        } catch (ServerRefusedException refused) {
+            if (contents.hasSchemas() || !SchemaBackup.meansNoRegistry(refused)) throw refused;
+        }
+        if (!contents.hasSchemas()) return;
+        Set<Key> selected = selected();
+        boolean isWhole = subjects.test(SubjectConfig.REGISTRY);
+        read(page -> send(ImportSchemasRequest.newBuilder()
+                .addAllVersions(page.getVersionsList().stream()
+                        .filter(version -> selected.contains(Key.of(version)))
+                        .toList())
+                .addAllSettings(page.getSettingsList().stream()
+                        .filter(settings -> subjects.test(settings.getSubject()))
+                        .toList())
+                .addAllRetired(isWhole ? page.getRetiredList() : List.of())));
+    }
+
+    /**
+     * The first id that the restored registry gives. The gap grows by one for each second since the backup, so that a later restore of
+     * the same backup also skips the ids that an earlier one has given. It takes at most half of the remaining ids.
+     */
+    static int nextId(BackupContents contents, long nowMillis) {
+        int next = Math.max(1, contents.getSchemas().getNextId());
+        long gap = IDS_SKIPPED + Math.max(0, nowMillis - contents.getTakenMs()) / 1000;
+        return next + (int) Math.min(gap, (Integer.MAX_VALUE - next) / 2);
+    }
+
+    /** The versions of the chosen subjects, and all that they reference. */
+    private Set<Key> selected() throws IOException, InterruptedException {
+        Map<Key, List<SchemaImport>> references = new HashMap<>();
+        Queue<Key> next = new ArrayDeque<>();
+        read(page -> page.getVersionsList().forEach(version -> {
+            if (subjects.test(version.getSubject())) next.add(Key.of(version));
+            if (version.getSchema().getReferencesCount() > 0) references.put(Key.of(version), version.getSchema().getReferencesList());
+        }));
+        Set<Key> selected = new HashSet<>();
+        while (!next.isEmpty()) {
+            Key key = next.remove();
+            if (selected.add(key))
+                for (SchemaImport reference : references.getOrDefault(key, List.of()))
+                    next.add(new Key(reference.getSubject(), reference.getVersion()));
+        }
+        return selected;
+    }
+
+    private void read(PageReader reader) throws IOException, InterruptedException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(folder.schemas()))) {
+            for (ExportSchemasResponse page = ExportSchemasResponse.parseDelimitedFrom(in);
+                    page != null;
+                    page = ExportSchemasResponse.parseDelimitedFrom(in)) reader.read(page);
+        }
+    }
+
+    private void send(ImportSchemasRequest.Builder request) throws IOException, InterruptedException {
+        Retries.of(() -> node.call(SchemaMethods.IMPORT, request.build()));
+    }
+}
