@@ -19,6 +19,7 @@ import akka.actor.typed.Behavior;
 import akka.persistence.typed.PersistenceId;
 import akkord.protocol.schema.SchemaMessage.Command;
 import com.typesafe.config.Config;
+import java.util.function.Consumer;
 
 /**
  * The one actor that owns all subjects, versions and ids. A reply waits for the write of its batch, or else for the journal's
@@ -35,14 +36,19 @@ public final class PersistentRegistry implements Decider<RegistryEvent, Registry
             new SchemaReply.Refused(SchemaError.UNAVAILABLE, "the schema registry is busy, or moves to another node");
 
     private final RegistryLimits limits;
+    private final Consumer<RegistryMetrics> metrics;
     private boolean isRecovered;
 
-    private PersistentRegistry(RegistryLimits limits) {
+    private PersistentRegistry(RegistryLimits limits, Consumer<RegistryMetrics> metrics) {
         this.limits = limits;
+        this.metrics = metrics;
     }
 
-    /** @param config the block {@code akkord.schema-registry} */
-    public static Behavior<Command> create(Config config) {
+    /**
+     * @param config the block {@code akkord.schema-registry}
+     * @param metrics called on the actor's thread
+     */
+    public static Behavior<Command> create(Config config, Consumer<RegistryMetrics> metrics) {
         long heapBytes = config.getBytes("heap-size-max");
         RegistryLimits limits = new RegistryLimits(
                 heapBytes > 0 ? heapBytes : Runtime.getRuntime().maxMemory() / 2, config.getInt("versions-max"));
@@ -52,7 +58,7 @@ public final class PersistentRegistry implements Decider<RegistryEvent, Registry
                 new Gatherer.Kinds<>(Command.class, Set.of(), null),
                 new Gatherer.Bounds(config.getInt("waiting-max"), COMMANDS_PER_WRITE_MAX, Duration.ZERO),
                 command -> command.replyTo().tell(NOT_NOW),
-                self -> new PersistentRegistry(limits));
+                self -> new PersistentRegistry(limits, metrics));
     }
 
     @Override
@@ -91,6 +97,7 @@ public final class PersistentRegistry implements Decider<RegistryEvent, Registry
             SchemaReply reply = core.handle(command.request());
             replies.add(() -> command.replyTo().tell(reply));
         }
+        metrics.accept(new RegistryMetrics(state.schemaCount(), state.subjectCount(), state.heapBytes(), limits.heapBytesMax()));
         return DecidedWrite.of(core.events(), () -> replies.forEach(Runnable::run)).confirmedIf(true);
     }
 }

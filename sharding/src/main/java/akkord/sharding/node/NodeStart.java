@@ -176,6 +176,7 @@ final class NodeStart {
             FeaturePlane features,
             ControlPlane control,
             GroupPlane groups,
+            RegistryLink schemas,
             TransactionPlane transactions) {}
 
     private Node start() {
@@ -288,6 +289,7 @@ final class NodeStart {
                 features,
                 control,
                 groups,
+                new RegistryLink(actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
                 transactions);
     }
 
@@ -337,8 +339,7 @@ final class NodeStart {
                 planes.logs(),
                 Version.TEXT,
                 BalancerHost.start(planes.actors(), balance),
-                new RegistryLink(
-                        planes.actors(), new RegistryLink.Node(settings.nodeId(), cache, balance.addresses())),
+                planes.schemas(),
                 new DoorSecurity(checked.security().grpc(), AclAuthorizer.of(broker, cache), quotas),
                 () -> control.quorum().latest().voters());
     }
@@ -390,6 +391,7 @@ final class NodeStart {
         List<Reporter> reporters = new ArrayList<>();
         for (Door.Open door : doors) reporters.addAll(door.metrics());
         reporters.add(planes.events().metrics());
+        reporters.add(planes.schemas());
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));
         reporters.add(new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, checked.cache()));

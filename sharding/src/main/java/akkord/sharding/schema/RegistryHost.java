@@ -1,5 +1,8 @@
 package akkord.sharding.schema;
 
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.List;
+import akkord.protocol.metrics.Reporter;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import akkord.actors.schema.PersistentRegistry;
@@ -37,18 +40,21 @@ final class RegistryHost {
     private final ActorContext<SchemaMessage> actor;
     private final RegistryLink.Node node;
     private final Consumer<Invalidate> invalidate;
+    private final AtomicReference<Reporter> metrics;
     private @Nullable ActorRef<Command> registry;
     private boolean isCheckScheduled;
 
-    private RegistryHost(ActorContext<SchemaMessage> actor, RegistryLink.Node node, Consumer<Invalidate> invalidate) {
+    private RegistryHost(ActorContext<SchemaMessage> actor, RegistryLink.Node node, Consumer<Invalidate> invalidate, AtomicReference<Reporter> metrics) {
+        this.metrics = metrics;
         this.actor = actor;
         this.node = node;
         this.invalidate = invalidate;
     }
 
-    static Behavior<SchemaMessage> create(RegistryLink.Node node, Consumer<Invalidate> invalidate) {
+    /** @param metrics holds those of the registry while it runs on this node */
+    static Behavior<SchemaMessage> create(RegistryLink.Node node, Consumer<Invalidate> invalidate, AtomicReference<Reporter> metrics) {
         return Behaviors.setup(actor -> {
-            RegistryHost host = new RegistryHost(actor, node, invalidate);
+            RegistryHost host = new RegistryHost(actor, node, invalidate, metrics);
             return Behaviors.receive(SchemaMessage.class)
                     .onAnyMessage(host::onMessage)
                     .onSignal(Terminated.class, host::onTerminated)
@@ -78,8 +84,8 @@ final class RegistryHost {
             return;
         }
         if (registry == null) {
-            registry = actor.spawnAnonymous(
-                    PersistentRegistry.create(actor.getSystem().settings().config().getConfig(RegistryLink.SETTINGS)));
+            registry = actor.spawn(
+                    PersistentRegistry.create(actor.getSystem().settings().config().getConfig(RegistryLink.SETTINGS), metrics::set), NAME);
             actor.watch(registry);
             scheduleCheck();
         }
@@ -100,6 +106,7 @@ final class RegistryHost {
 
     private Behavior<SchemaMessage> onTerminated(Terminated stopped) {
         registry = null;
+        metrics.set(List::of);
         return Behaviors.same();
     }
 

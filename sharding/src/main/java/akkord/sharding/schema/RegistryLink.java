@@ -1,5 +1,9 @@
 package akkord.sharding.schema;
 
+import java.util.concurrent.atomic.AtomicReference;
+import akkord.protocol.metrics.Family;
+import java.util.Objects;
+import akkord.protocol.metrics.Reporter;
 import akkord.sharding.ask.Asks;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +37,7 @@ import akkord.sharding.schema.RegistryHost.Forward;
 import com.typesafe.config.Config;
 
 /** This node's {@link SchemaRegistry}: sends each request to the controller's node, and retries it while the registry moves. */
-public final class RegistryLink implements SchemaRegistry {
+public final class RegistryLink implements SchemaRegistry, Reporter {
 
     static final String SETTINGS = "akkord.schema-registry";
 
@@ -52,6 +56,7 @@ public final class RegistryLink implements SchemaRegistry {
     private final int requestsMax;
     private final ActorRef<SchemaMessage> host;
     private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicReference<Reporter> metrics = new AtomicReference<>(List::of);
     private volatile @Nullable SchemaCache cache;
 
     public RegistryLink(ActorSystem<?> system, Node node) {
@@ -60,7 +65,7 @@ public final class RegistryLink implements SchemaRegistry {
         config = system.settings().config().getConfig(SETTINGS);
         timeout = config.getDuration("request-timeout");
         requestsMax = config.getInt("requests-max");
-        host = system.systemActorOf(RegistryHost.create(node, this::onInvalidate), RegistryHost.NAME, Props.empty());
+        host = system.systemActorOf(RegistryHost.create(node, this::onInvalidate, metrics), RegistryHost.NAME, Props.empty());
     }
 
     @Override
@@ -80,6 +85,12 @@ public final class RegistryLink implements SchemaRegistry {
             cache = created;
         }
         return created;
+    }
+
+    /** Empty unless the registry runs on this node. */
+    @Override
+    public List<Family> report() {
+        return Objects.requireNonNull(metrics.get()).report();
     }
 
     private void onInvalidate(Invalidate changed) {

@@ -239,6 +239,14 @@ public final class RegistryState {
                 + (long) RETIRED_BYTES * retired.size();
     }
 
+    public int schemaCount() {
+        return schemas.size();
+    }
+
+    public int subjectCount() {
+        return subjects.size();
+    }
+
     /** Above every id that was ever given. */
     int nextId() {
         return nextId;
