@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.sharding.schema.RegistryLink;
 import akka.Done;
 import akka.actor.BootstrapSetup;
 import akka.actor.typed.ActorSystem;
@@ -175,6 +176,7 @@ final class NodeStart {
             FeaturePlane features,
             ControlPlane control,
             GroupPlane groups,
+            RegistryLink schemas,
             TransactionPlane transactions) {}
 
     private Node start() {
@@ -287,6 +289,7 @@ final class NodeStart {
                 features,
                 control,
                 groups,
+                new RegistryLink(actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
                 transactions);
     }
 
@@ -336,7 +339,7 @@ final class NodeStart {
                 planes.logs(),
                 Version.TEXT,
                 BalancerHost.start(planes.actors(), balance),
-                SchemaRegistry.NONE,
+                planes.schemas(),
                 new DoorSecurity(checked.security().grpc(), AclAuthorizer.of(broker, cache), quotas),
                 () -> control.quorum().latest().voters());
     }
@@ -388,6 +391,7 @@ final class NodeStart {
         List<Reporter> reporters = new ArrayList<>();
         for (Door.Open door : doors) reporters.addAll(door.metrics());
         reporters.add(planes.events().metrics());
+        reporters.add(planes.schemas());
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));
         reporters.add(new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, checked.cache()));
