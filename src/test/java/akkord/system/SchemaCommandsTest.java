@@ -1,29 +1,29 @@
 package akkord.system;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import java.nio.file.Files;
-import akkord.system.http.Http;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.MethodOrderer;
-import com.google.common.collect.ObjectArrays;
-import org.junit.jupiter.api.Order;
-import java.nio.file.Path;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.TestMethodOrder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.Akkord.Outcome;
+import akkord.system.http.Http;
+import com.google.common.collect.ObjectArrays;
 import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** {@code akkord schema}, and the schemas in backups. The tests take turns at a node that has schemas and one that gets them. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -42,7 +42,8 @@ class SchemaCommandsTest {
     @BeforeAll
     static void start(@TempDir Path temporary) {
         folder = temporary;
-        source = RunningNode.of(1, folder.resolve("source"), "-Dakkord.schema-registry.snapshot-every=3").begin();
+        source = RunningNode.of(1, folder.resolve("source"), "-Dakkord.schema-registry.snapshot-every=3")
+                .begin();
         target = RunningNode.of(1, folder.resolve("target")).begin();
         source.awaitReady();
         target.awaitReady();
@@ -57,23 +58,32 @@ class SchemaCommandsTest {
     @Test
     @Order(1)
     void schemasAreRegisteredCheckedShownAndDeleted() throws IOException {
-        String money = Files.writeString(folder.resolve("money.avsc"), quoted(MONEY)).toString();
-        assertThat(source.run("schema", "register", "money", money).succeeded().out()).contains("version 1 of money, with id 1");
+        String money =
+                Files.writeString(folder.resolve("money.avsc"), quoted(MONEY)).toString();
+        assertThat(source.run("schema", "register", "money", money).succeeded().out())
+                .contains("version 1 of money, with id 1");
         avro(source, ORDER, "register", "orders-value").refused("Money");
-        avro(source, ORDER, "register", "orders-value", "--reference", "Money=money").succeeded();
+        avro(source, ORDER, "register", "orders-value", "--reference", "Money=money")
+                .succeeded();
         avro(source, "'string'", "check", "money").refused("incompatible with money at level BACKWARD");
-        assertThat(source.run("schema", "config", "money", "--compatibility", "none").out()).containsPattern("NONE +subject");
+        assertThat(source.run("schema", "config", "money", "--compatibility", "none")
+                        .out())
+                .containsPattern("NONE +subject");
         avro(source, "'string'", "check", "money").succeeded();
-        for (String type : List.of("'string'", "'int'")) avro(source, type, "register", "money").succeeded();
+        for (String type : List.of("'string'", "'int'"))
+            avro(source, type, "register", "money").succeeded();
 
         source.run("schema", "delete", "money").refused("schema 2 references version 1");
-        assertThat(source.run("schema", "delete", "money", "latest", "--permanent").out()).contains("Permanently deleted version 3");
+        assertThat(source.run("schema", "delete", "money", "latest", "--permanent")
+                        .out())
+                .contains("Permanently deleted version 3");
         source.run("schema", "delete", "money", "2").succeeded();
 
         assertThat(source.run("schema", "list").out()).containsPattern("money +AVRO +1 +1 +1 +NONE +active");
         assertThat(source.run("schema", "list", "money", "--deleted").out()).containsPattern("2 +3 +deleted");
         assertThat(source.run("schema", "get", "money").out().strip()).isEqualTo(quoted(MONEY));
-        assertThat(source.run("schema", "get", "--id", "2", "--output", "json").out()).contains("\"subjects\":[\"orders-value\"]");
+        assertThat(source.run("schema", "get", "--id", "2", "--output", "json").out())
+                .contains("\"subjects\":[\"orders-value\"]");
         source.run("schema", "get", "--id", "4").refused("deleted permanently");
         source.run("schema", "get").misused("a subject or --id");
         source.run("schema", "register", "money", "money.txt").misused("--type");
@@ -108,7 +118,11 @@ class SchemaCommandsTest {
         assertThat(restored.get(EVERYTHING).text()).isEqualTo(backedUp);
         assertThat(restored.get("/config/money").text()).contains("NONE");
         restored.get("/schemas/ids/4").refused(40403, "deleted permanently");
-        assertThat(restored.post("/subjects/own/versions", "{'schema':'\\'bytes\\''}").json().get("id").asInt()).isGreaterThan(100_000);
+        assertThat(restored.post("/subjects/own/versions", "{'schema':'\\'bytes\\''}")
+                        .json()
+                        .get("id")
+                        .asInt())
+                .isGreaterThan(100_000);
     }
 
     @Test
@@ -136,7 +150,9 @@ class SchemaCommandsTest {
         assertThat(imported.out()).contains("Imported 4 versions");
         assertThat(imported.err()).contains("left out: version 1 of subject \"counts-key\"");
         assertThat(new Http(target.server()).get("/subjects/later/versions/1").text())
-                .isEqualTo(new Http(source.server()).get("/subjects/later/versions/1").text());
+                .isEqualTo(new Http(source.server())
+                        .get("/subjects/later/versions/1")
+                        .text());
     }
 
     /** The referenced schema has the higher id, as after an earlier import. */
@@ -147,14 +163,20 @@ class SchemaCommandsTest {
         Map<String, String> responses = Map.of(
                 "/subjects", "['bill','x/money','ruled',':.eu:bill']",
                 "/subjects/bill/versions", "[3]",
-                "/subjects/bill/versions/3", "{'id':41,'schema':'" + ORDER.replace("'", "\\'") + "','references':[{'name':'Money','subject':'x/money','version':1}]}",
+                "/subjects/bill/versions/3",
+                        "{'id':41,'schema':'" + ORDER.replace("'", "\\'")
+                                + "','references':[{'name':'Money','subject':'x/money','version':1}]}",
                 "/subjects/x%2Fmoney/versions", "[1]",
-                "/subjects/x%2Fmoney/versions/1", "{'id':42,'guid':'" + guid + "','schema':'" + MONEY.replace("'", "\\'").replace("cents", "pence") + "'}",
+                "/subjects/x%2Fmoney/versions/1",
+                        "{'id':42,'guid':'" + guid + "','schema':'"
+                                + MONEY.replace("'", "\\'").replace("cents", "pence") + "'}",
                 "/subjects/ruled/versions", "[1]",
-                "/subjects/ruled/versions/1", "{'id':43,'schema':'\\'null\\'','ruleSet':{'domainRules':[{'name':'encrypt'}]}}");
+                "/subjects/ruled/versions/1",
+                        "{'id':43,'schema':'\\'null\\'','ruleSet':{'domainRules':[{'name':'encrypt'}]}}");
         HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         other.createContext("/", exchange -> {
-            boolean isKnown = "Basic bWU6c2VjcmV0".equals(exchange.getRequestHeaders().getFirst("Authorization"));
+            boolean isKnown =
+                    "Basic bWU6c2VjcmV0".equals(exchange.getRequestHeaders().getFirst("Authorization"));
             String response = responses.get(exchange.getRequestURI().getRawPath());
             byte[] body = quoted(isKnown && response != null ? response : "{}").getBytes(UTF_8);
             exchange.sendResponseHeaders(!isKnown ? 403 : response == null ? 404 : 200, body.length);
@@ -164,16 +186,21 @@ class SchemaCommandsTest {
         other.start();
         try {
             String url = "http://127.0.0.1:" + other.getAddress().getPort();
-            String secret = Files.writeString(folder.resolve("secret"), "secret\n").toString();
+            String secret =
+                    Files.writeString(folder.resolve("secret"), "secret\n").toString();
             target.run("schema", "import", url).refused("status 403");
 
-            Outcome imported = target.run("schema", "import", url, "--source-user", "me", "--source-secret-file", secret);
+            Outcome imported =
+                    target.run("schema", "import", url, "--source-user", "me", "--source-secret-file", secret);
 
             assertThat(imported.out()).contains("Imported 2 versions");
-            assertThat(imported.err()).contains("subject ruled has metadata or rules", ":.eu:bill is in a schema context");
+            assertThat(imported.err())
+                    .contains("subject ruled has metadata or rules", ":.eu:bill is in a schema context");
             Http http = new Http(target.server());
-            assertThat(http.get("/schemas/guids/" + guid).json().get("id").asInt()).isEqualTo(42);
-            assertThat(http.get("/subjects/bill/versions/3").json().get("id").asInt()).isEqualTo(41);
+            assertThat(http.get("/schemas/guids/" + guid).json().get("id").asInt())
+                    .isEqualTo(42);
+            assertThat(http.get("/subjects/bill/versions/3").json().get("id").asInt())
+                    .isEqualTo(41);
         } finally {
             other.stop(0);
         }

@@ -1,28 +1,28 @@
 package akkord.system;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Base64;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.HashMap;
-import akkord.system.http.Http;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import java.nio.file.Path;
-import java.util.Random;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.TestMethodOrder;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.system.http.Http;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The schema registry at three nodes. The tests share the cluster, and the last one kills the registry's node. */
 @Tag("faults")
@@ -53,7 +53,8 @@ class SchemaFailoverTest {
             register(nodes.get(0), subject, record(subject, "")).succeeded();
 
             List<CompletableFuture<Http.Answer>> answers = IntStream.range(0, 3)
-                    .mapToObj(n -> Http.beside(() -> register(nodes.get(n), subject, record(subject, "{'name':'x','type':" + types.get(n) + "}"))))
+                    .mapToObj(n -> Http.beside(() -> register(
+                            nodes.get(n), subject, record(subject, "{'name':'x','type':" + types.get(n) + "}"))))
                     .toList();
 
             assertThat(answers).map(answer -> Http.await(answer).status()).containsExactlyInAnyOrder(200, 409, 409);
@@ -63,7 +64,12 @@ class SchemaFailoverTest {
     @Test
     @Order(2)
     void everyNodeServesAConfirmedSchemaAndForgetsARemovedOne() {
-        String next = "/schemas/ids/" + (register(nodes.get(0), "first", record("First", "")).json().get("id").asInt() + 1);
+        String next = "/schemas/ids/"
+                + (register(nodes.get(0), "first", record("First", ""))
+                                .json()
+                                .get("id")
+                                .asInt()
+                        + 1);
         for (Http node : nodes) node.get(next).refused(40403, "");
 
         register(nodes.get(1), "second", record("Second", "")).succeeded();
@@ -81,18 +87,22 @@ class SchemaFailoverTest {
         for (int n = 0; n < 3; n++) {
             byte[] noise = new byte[180_000];
             random.nextBytes(noise);
-            String schema = "{'type':'fixed','name':'Long','size':1,'doc':'" + Base64.getEncoder().encodeToString(noise) + "'}";
+            String schema = "{'type':'fixed','name':'Long','size':1,'doc':'"
+                    + Base64.getEncoder().encodeToString(noise) + "'}";
             register(nodes.get(n), "long", schema).succeeded();
         }
 
-        for (Http node : nodes) assertThat(node.get("/schemas?subjectPrefix=long").json()).hasSize(3);
+        for (Http node : nodes)
+            assertThat(node.get("/schemas?subjectPrefix=long").json()).hasSize(3);
     }
 
     @Test
     @Order(4)
     void noIdIsGivenTwiceThroughTheLossOfTheRegistrysNode() {
         RunningNode lost = cluster.controllerAt(cluster.node(1));
-        List<Http> survivors = cluster.others(lost).stream().map(node -> new Http(node.server())).toList();
+        List<Http> survivors = cluster.others(lost).stream()
+                .map(node -> new Http(node.server()))
+                .toList();
         Map<Integer, String> confirmed = new ConcurrentHashMap<>();
         AtomicInteger names = new AtomicInteger();
         AtomicBoolean done = new AtomicBoolean();
@@ -115,17 +125,23 @@ class SchemaFailoverTest {
         for (Http node : nodes) {
             Map<Integer, String> listed = new HashMap<>();
             for (JsonNode version : node.get("/schemas?subjectPrefix=Name").succeeded())
-                assertThat(listed.put(version.get("id").asInt(), version.get("subject").asText())).isNull();
+                assertThat(listed.put(
+                                version.get("id").asInt(),
+                                version.get("subject").asText()))
+                        .isNull();
             assertThat(listed).containsAllEntriesOf(confirmed);
         }
         Http returned = new Http(lost.server());
-        confirmed.forEach((id, name) -> assertThat(returned.get("/schemas/ids/" + id).text()).contains(name + "\\\""));
+        confirmed.forEach((id, name) ->
+                assertThat(returned.get("/schemas/ids/" + id).text()).contains(name + "\\\""));
     }
 
     /** A registration may be refused as retriable while the registry moves. */
     private static void registerNew(Http node, String name, Map<Integer, String> confirmed) {
         Http.Answer answer = register(node, name, record(name, ""));
-        if (answer.status() != 503) assertThat(confirmed.put(answer.succeeded().get("id").asInt(), name)).isNull();
+        if (answer.status() != 503)
+            assertThat(confirmed.put(answer.succeeded().get("id").asInt(), name))
+                    .isNull();
     }
 
     private static void awaitMore(Map<Integer, String> confirmed, List<CompletableFuture<Boolean>> writers) {

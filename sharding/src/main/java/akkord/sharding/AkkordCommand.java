@@ -1,6 +1,5 @@
 package akkord.sharding;
 
-import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.backup.BackupCommand;
 import akkord.sharding.cli.backup.RestoreCommand;
 import akkord.sharding.cli.cluster.ClusterCommand;
@@ -8,6 +7,7 @@ import akkord.sharding.cli.consume.ConsumeCommand;
 import akkord.sharding.cli.group.GroupCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
+import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.security.AclCommand;
 import akkord.sharding.cli.security.QuotaCommand;
 import akkord.sharding.cli.security.UserCommand;

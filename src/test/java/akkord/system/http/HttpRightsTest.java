@@ -1,12 +1,13 @@
 package akkord.system.http;
 
-import java.nio.file.Files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.Eventually;
 import akkord.system.RunningNode;
+import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -17,15 +18,14 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
-import com.google.common.collect.ObjectArrays;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -175,7 +175,12 @@ class HttpRightsTest {
     @Test
     void aclsOfSubjectsLimitTheRegistryAndAreHiddenFromKafkasTools(@TempDir Path folder) throws IOException {
         Http author = user("author");
-        String[] asAdmin = {"--user", "admin", "--password-file", Files.writeString(folder.resolve("password"), PASSWORD).toString()};
+        String[] asAdmin = {
+            "--user",
+            "admin",
+            "--password-file",
+            Files.writeString(folder.resolve("password"), PASSWORD).toString()
+        };
         node.run(ObjectArrays.concat("acl allow author read,write --subject team-*".split(" "), asAdmin, String.class))
                 .succeeded();
         String referrer = "{'schema':'\\'int\\'','references':[{'name':'a','subject':'" + SECRET + "','version':1}]}";
@@ -183,7 +188,8 @@ class HttpRightsTest {
         author.get("/schemas/ids/1").refused(40301, "READ on a subject that has schema 1");
         author.post("/subjects/other/versions", SCHEMA).refused(40301, "WRITE on subject other");
         author.post("/subjects/team-a/versions", referrer).refused(40301, "READ on subject " + SECRET);
-        author.post("/subjects/team-a/versions", "{'schema':'\\'int\\'','id':9}").refused(40301, "ALTER on the cluster");
+        author.post("/subjects/team-a/versions", "{'schema':'\\'int\\'','id':9}")
+                .refused(40301, "ALTER on the cluster");
         author.post("/subjects/team-a/versions", SCHEMA).succeeded();
         author.get("/schemas/ids/1").succeeded();
         author.delete("/subjects/team-a").refused(40301, "DELETE on subject team-a");
@@ -193,9 +199,12 @@ class HttpRightsTest {
         AclBindingFilter ofAuthor = new AclBindingFilter(
                 ResourcePatternFilter.ANY,
                 new AccessControlEntryFilter("User:author", null, AclOperation.ANY, AclPermissionType.ANY));
-        assertThat(Http.await(kafka.describeAcls(ofAuthor).values().toCompletionStage())).isEmpty();
-        assertThat(Http.await(kafka.deleteAcls(List.of(ofAuthor)).all().toCompletionStage())).isEmpty();
-        assertThat(node.run(ObjectArrays.concat(new String[] {"acl", "list"}, asAdmin, String.class)).out())
+        assertThat(Http.await(kafka.describeAcls(ofAuthor).values().toCompletionStage()))
+                .isEmpty();
+        assertThat(Http.await(kafka.deleteAcls(List.of(ofAuthor)).all().toCompletionStage()))
+                .isEmpty();
+        assertThat(node.run(ObjectArrays.concat(new String[] {"acl", "list"}, asAdmin, String.class))
+                        .out())
                 .contains("team-");
     }
 
@@ -257,7 +266,8 @@ class HttpRightsTest {
 
     private static String body(Description.Operation operation) {
         String path = operation.path();
-        if (operation.method().equals("PUT")) return path.startsWith("/mode") ? "{'mode':'READONLY'}" : "{'compatibility':'NONE'}";
+        if (operation.method().equals("PUT"))
+            return path.startsWith("/mode") ? "{'mode':'READONLY'}" : "{'compatibility':'NONE'}";
         if (!operation.method().equals("POST")) return "";
         return path.contains("/subjects/") ? SCHEMA : BODIES.getOrDefault(path, "");
     }

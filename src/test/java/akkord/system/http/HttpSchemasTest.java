@@ -1,19 +1,19 @@
 package akkord.system.http;
 
-import java.util.Base64;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import java.util.List;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Random;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import static akkord.system.http.Http.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,15 +34,21 @@ class HttpSchemasTest {
     @Test
     void aSchemaIsFoundByIdGuidSubjectAndTextWhateverItsWhiteSpace() {
         JsonNode added = register("found-a", avro("Found", ID)).succeeded();
-        JsonNode again = register("found-b", schema("AVRO", record("Found", ID).replace(",", " ,\n "))).succeeded();
+        JsonNode again = register("found-b", schema("AVRO", record("Found", ID).replace(",", " ,\n ")))
+                .succeeded();
         String byId = "/schemas/ids/" + added.get("id");
 
         assertThat(again.get("id")).isEqualTo(added.get("id"));
         assertThat(http.get(byId).succeeded().get("schema")).isEqualTo(added.get("schema"));
         assertThat(http.get(byId + "/schema").json()).isEqualTo(json(record("Found", ID)));
-        assertThat(http.get("/schemas/guids/" + added.get("guid").asText()).json().get("id")).isEqualTo(added.get("id"));
+        assertThat(http.get("/schemas/guids/" + added.get("guid").asText())
+                        .json()
+                        .get("id"))
+                .isEqualTo(added.get("id"));
         assertThat(http.get("/subjects/found-a/versions/latest").json()).isEqualTo(added);
-        assertThat(post("/subjects/:.:found-a?normalize=False", avro("Found", ID)).json()).isEqualTo(added);
+        assertThat(post("/subjects/:.:found-a?normalize=False", avro("Found", ID))
+                        .json())
+                .isEqualTo(added);
         assertThat(http.get(byId + "/subjects").json()).isEqualTo(json("['found-a','found-b']"));
         assertThat(http.get(byId + "/versions?offset=1").json()).isEqualTo(json("[{'subject':'found-b','version':1}]"));
         assertThat(http.get("/subjects?subjectPrefix=found-&limit=1").json()).isEqualTo(json("['found-a']"));
@@ -69,11 +75,13 @@ class HttpSchemasTest {
         String subject = "level-" + level;
         register(subject, avro("Level", ID)).succeeded();
         register(subject, avro("Level", ID, NOTE_WITH_DEFAULT)).succeeded();
-        http.send("PUT", "/config/" + subject, "{'compatibility':'" + level + "'}").succeeded();
+        http.send("PUT", "/config/" + subject, "{'compatibility':'" + level + "'}")
+                .succeeded();
 
         assertThat(isCompatible(subject, avro("Level", ID, NOTE))).isEqualTo(noDefault);
         assertThat(isCompatible(subject, avro("Level", NOTE_WITH_DEFAULT))).isEqualTo(noId);
-        assertThat(isCompatible(subject, avro("Level", ID, "{'name':'note','type':'int'}"))).isEqualTo(otherType);
+        assertThat(isCompatible(subject, avro("Level", ID, "{'name':'note','type':'int'}")))
+                .isEqualTo(otherType);
         assertThat(register(subject, avro("Level", ID, NOTE)).status()).isEqualTo(noDefault ? 200 : 409);
     }
 
@@ -84,9 +92,11 @@ class HttpSchemasTest {
 
         http.send("PUT", "/config/forward", "{'compatibility':'FORWARD'}").succeeded();
         assertThat(isCompatible("forward", avro("Forward", ID))).isTrue();
-        http.send("PUT", "/config/forward", "{'compatibility':'FORWARD_TRANSITIVE'}").succeeded();
+        http.send("PUT", "/config/forward", "{'compatibility':'FORWARD_TRANSITIVE'}")
+                .succeeded();
 
-        register("forward", avro("Forward", ID)).refused(40901, "with version 1 as the reader and the new schema as the writer, field note");
+        register("forward", avro("Forward", ID))
+                .refused(40901, "with version 1 as the reader and the new schema as the writer, field note");
     }
 
     @Test
@@ -94,19 +104,23 @@ class HttpSchemasTest {
         register("explained", avro("Explained", ID)).succeeded();
 
         register("explained", avro("Explained", ID, NOTE)).refused(40901, "field note");
-        JsonNode verdict = post("/compatibility/subjects/explained/versions/1?verbose=true", avro("Explained", ID, NOTE)).succeeded();
+        JsonNode verdict = post(
+                        "/compatibility/subjects/explained/versions/1?verbose=true", avro("Explained", ID, NOTE))
+                .succeeded();
 
         assertThat(verdict.get("is_compatible").asBoolean()).isFalse();
         assertThat(verdict.get("messages").get(0).asText()).contains("version 1", "field note", "default");
         register("explained", schema("JSON", "{}")).refused(40901, "");
-        post("/compatibility/subjects/explained/versions/2", avro("Explained", ID)).refused(40402, "no version 2");
+        post("/compatibility/subjects/explained/versions/2", avro("Explained", ID))
+                .refused(40402, "no version 2");
         assertThat(isCompatible("no-such-subject", avro("Explained", ID))).isTrue();
     }
 
     @Test
     void deletesAreSoftFirstAndThenPermanent() {
         register("deleted", avro("Deleted", ID)).succeeded();
-        String byId = "/schemas/ids/" + register("deleted", avro("Deleted")).succeeded().get("id");
+        String byId = "/schemas/ids/"
+                + register("deleted", avro("Deleted")).succeeded().get("id");
 
         http.delete("/subjects/deleted/versions/2?permanent=true").refused(40407, "");
         assertThat(http.delete("/subjects/deleted/versions/latest").text()).isEqualTo("2");
@@ -117,7 +131,8 @@ class HttpSchemasTest {
         assertThat(http.delete("/subjects/deleted").text()).isEqualTo("[1]");
         http.delete("/subjects/deleted").refused(40404, "");
         http.get("/subjects/deleted/versions").refused(40401, "");
-        assertThat(http.get("/subjects?subjectPrefix=deleted&deletedOnly=true").json()).isEqualTo(json("['deleted']"));
+        assertThat(http.get("/subjects?subjectPrefix=deleted&deletedOnly=true").json())
+                .isEqualTo(json("['deleted']"));
         http.get(byId).succeeded();
 
         assertThat(http.delete("/subjects/deleted?permanent=true").text()).isEqualTo("[1,2]");
@@ -129,7 +144,8 @@ class HttpSchemasTest {
     @Test
     void referencesComeFromTheRegistryAndKeepTheirVersions() {
         String money = "syntax = 'proto3'; package shop; message Money { int64 cents = 1; }";
-        ObjectNode order = schema("PROTOBUF", "syntax = 'proto3'; import 'shop/money.proto'; message Order { shop.Money total = 1; }");
+        ObjectNode order = schema(
+                "PROTOBUF", "syntax = 'proto3'; import 'shop/money.proto'; message Order { shop.Money total = 1; }");
         register("order", order).refused(42201, "shop/money.proto");
         order.set("references", json("[{'name':'shop/money.proto','subject':'shop/money.proto','version':1}]"));
         register("order", order).refused(42201, "there is no subject");
@@ -138,9 +154,15 @@ class HttpSchemasTest {
         JsonNode added = register("order", order).succeeded();
 
         assertThat(added.get("references")).isEqualTo(order.get("references"));
-        assertThat(http.get("/subjects/shop%2Fmoney.proto/versions/1/referencedby").json()).containsExactly(added.get("id"));
+        assertThat(http.get("/subjects/shop%2Fmoney.proto/versions/1/referencedby")
+                        .json())
+                .containsExactly(added.get("id"));
         http.delete("/subjects/shop%2Fmoney.proto").refused(42206, "references");
-        order.set("schema", http.get("/schemas/ids/" + added.get("id") + "?format=serialized").json().get("schema"));
+        order.set(
+                "schema",
+                http.get("/schemas/ids/" + added.get("id") + "?format=serialized")
+                        .json()
+                        .get("schema"));
         assertThat(order.get("schema").asText()).isBase64();
         assertThat(register("order", order).json()).isEqualTo(added);
     }
@@ -149,16 +171,20 @@ class HttpSchemasTest {
     void normalizationMakesNoVersionForAnotherOrderOfKeys() {
         http.send("PUT", "/config/normalized", "{'normalize':true}").succeeded();
 
-        JsonNode first = register("normalized", schema("JSON", "{'type':'string','maxLength':3}")).succeeded();
+        JsonNode first = register("normalized", schema("JSON", "{'type':'string','maxLength':3}"))
+                .succeeded();
 
-        assertThat(register("normalized", schema("JSON", "{'maxLength':3,'type':'string'}")).json()).isEqualTo(first);
+        assertThat(register("normalized", schema("JSON", "{'maxLength':3,'type':'string'}"))
+                        .json())
+                .isEqualTo(first);
     }
 
     @Test
     void settingsAreInheritedUntilASubjectHasItsOwn() {
         http.get("/config/settings").refused(40408, "");
         http.get("/mode/settings").refused(40409, "");
-        assertThat(http.get("/config/settings?defaultToGlobal=true").json()).isEqualTo(http.get("/config").json());
+        assertThat(http.get("/config/settings?defaultToGlobal=true").json())
+                .isEqualTo(http.get("/config").json());
         http.send("PUT", "/config/settings", "{'compatibility':'sideways'}").refused(42203, "BACKWARD_TRANSITIVE");
         http.send("PUT", "/config/settings", "{'alias':'other'}").refused(422, "alias");
         http.send("PUT", "/mode/settings", "{'mode':'asleep'}").refused(42204, "READONLY");
@@ -167,12 +193,16 @@ class HttpSchemasTest {
         assertThat(http.delete("/config/settings").json()).isEqualTo(json("{'compatibilityLevel':'FULL'}"));
 
         http.send("PUT", "/mode/settings", "{'mode':'IMPORT'}").succeeded();
-        JsonNode imported = register("settings", avro("Imported", ID).put("id", 5000).put("version", 7)).succeeded();
-        assertThat(List.of(imported.get("id").asInt(), imported.get("version").asInt())).containsExactly(5000, 7);
+        JsonNode imported = register(
+                        "settings", avro("Imported", ID).put("id", 5000).put("version", 7))
+                .succeeded();
+        assertThat(List.of(imported.get("id").asInt(), imported.get("version").asInt()))
+                .containsExactly(5000, 7);
         http.send("PUT", "/mode/settings", "{'mode':'READONLY'}").succeeded();
         register("settings", avro("Imported")).refused(42205, "READONLY");
         assertThat(http.delete("/mode/settings").json()).isEqualTo(json("{'mode':'READONLY'}"));
-        assertThat(register("settings", avro("Imported")).json().get("id").asInt()).isGreaterThan(5000);
+        assertThat(register("settings", avro("Imported")).json().get("id").asInt())
+                .isGreaterThan(5000);
     }
 
     @Test
@@ -183,8 +213,10 @@ class HttpSchemasTest {
 
         JsonNode added = register("long", schema("JSON", repetitive)).succeeded();
 
-        assertThat(http.get("/schemas/ids/" + added.get("id") + "/schema").json()).isEqualTo(json(repetitive));
-        register("long", schema("JSON", "{'description':'" + Base64.getEncoder().encodeToString(noise) + "'}")).refused(42209, "limit");
+        assertThat(http.get("/schemas/ids/" + added.get("id") + "/schema").json())
+                .isEqualTo(json(repetitive));
+        register("long", schema("JSON", "{'description':'" + Base64.getEncoder().encodeToString(noise) + "'}"))
+                .refused(42209, "limit");
     }
 
     @Test
@@ -193,7 +225,8 @@ class HttpSchemasTest {
         register("bad", schema("XML", "<a/>")).refused(42201, "PROTOBUF");
         register("bad", schema("AVRO", "[".repeat(100_000))).refused(42201, "limit");
         register("bad", schema("JSON", "{'$ref':'other.json'}")).refused(42201, "other.json");
-        register("bad", avro("Bad").set("ruleSet", json("{'domainRules':[{'name':'encrypt'}]}"))).refused(42201, "data contracts");
+        register("bad", avro("Bad").set("ruleSet", json("{'domainRules':[{'name':'encrypt'}]}")))
+                .refused(42201, "data contracts");
         register("bad", avro("Bad").put("references", 7)).refused(42201, "array");
         register("bad", avro("Bad").put("id", 7)).refused(42205, "IMPORT");
         register("x".repeat(513), avro("Bad")).refused(42208, "512");
@@ -201,12 +234,16 @@ class HttpSchemasTest {
         http.post("/subjects/bad/versions", "{}").refused(42201, "\"schema\"");
         http.get("/subjects/bad/versions/0").refused(42202, "latest");
         http.get("/subjects/bad/versions/1").refused(40401, "");
-        for (String id : List.of("0", "-1", "999999999", "99999999999", "x")) http.get("/schemas/ids/" + id).refused(40403, "");
+        for (String id : List.of("0", "-1", "999999999", "99999999999", "x"))
+            http.get("/schemas/ids/" + id).refused(40403, "");
         http.get("/schemas/guids/x").refused(40403, "GUID");
     }
 
     private boolean isCompatible(String subject, JsonNode schema) {
-        return post("/compatibility/subjects/" + subject + "/versions", schema).succeeded().get("is_compatible").asBoolean();
+        return post("/compatibility/subjects/" + subject + "/versions", schema)
+                .succeeded()
+                .get("is_compatible")
+                .asBoolean();
     }
 
     private Http.Answer register(String subject, JsonNode schema) {
@@ -214,7 +251,8 @@ class HttpSchemasTest {
     }
 
     private Http.Answer post(String path, JsonNode body) {
-        return http.with("Content-Type", "application/vnd.schemaregistry.v1+json").post(path, body.toString());
+        return http.with("Content-Type", "application/vnd.schemaregistry.v1+json")
+                .post(path, body.toString());
     }
 
     private static ObjectNode avro(String name, String... fields) {

@@ -1,20 +1,20 @@
 package akkord.system.http;
 
-import akkord.system.Akkord;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import java.nio.file.Files;
-import java.util.List;
-import akkord.system.kafka.NodePackages;
-import java.nio.file.Path;
-import akkord.system.kafka.Ran;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import akkord.system.Akkord;
+import akkord.system.kafka.NodePackages;
+import akkord.system.kafka.Ran;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Confluent's serializers for Python and Node.js, in all three formats, with references and evolving schemas. */
 @Tag("faults")
@@ -36,7 +36,9 @@ class SchemaClientsTest {
         ProcessBuilder client = new ProcessBuilder(
                 python().toString(),
                 "-B",
-                Akkord.home().resolve("src/test/clients/schema-registry/serializers.py").toString(),
+                Akkord.home()
+                        .resolve("src/test/clients/schema-registry/serializers.py")
+                        .toString(),
                 "http://" + NODE.node().server(),
                 NODE.node().kafkaServer());
 
@@ -45,7 +47,10 @@ class SchemaClientsTest {
 
     @Test
     void theSerializersForNodeJsWriteAndRead() {
-        ProcessBuilder client = new ProcessBuilder("/usr/bin/node", "serializers.js", "http://" + NODE.node().server())
+        ProcessBuilder client = new ProcessBuilder(
+                        "/usr/bin/node",
+                        "serializers.js",
+                        "http://" + NODE.node().server())
                 .directory(NodePackages.installed("schema-registry").toFile());
 
         assertThat(Ran.of(client).succeeded().out()).contains("all checks hold");
@@ -57,7 +62,8 @@ class SchemaClientsTest {
         assumeTrue(
                 Ran.of(new ProcessBuilder("sh", "-c", "command -v micromamba")).exitCode() == 0,
                 "the client is installed from conda-forge, by micromamba");
-        ProcessBuilder create = new ProcessBuilder("micromamba", "create", "-y", "-p", PYTHON.toString(), "-c", "conda-forge");
+        ProcessBuilder create =
+                new ProcessBuilder("micromamba", "create", "-y", "-p", PYTHON.toString(), "-c", "conda-forge");
         create.command().addAll(List.of(PACKAGES.split(" ")));
         Ran.of(create).succeeded();
         return python;

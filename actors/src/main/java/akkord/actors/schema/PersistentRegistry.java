@@ -1,24 +1,24 @@
 package akkord.actors.schema;
 
-import java.util.ArrayList;
+import akka.actor.typed.Behavior;
+import akka.persistence.typed.PersistenceId;
 import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
-import java.time.Duration;
 import akkord.actors.gather.Gatherer;
 import akkord.actors.gather.Journaled;
-import java.util.List;
 import akkord.actors.schema.core.RegistryCore;
 import akkord.actors.schema.core.RegistryEvent;
 import akkord.actors.schema.core.RegistryLimits;
 import akkord.actors.schema.core.RegistrySnapshot;
 import akkord.actors.schema.core.RegistryState;
 import akkord.protocol.schema.SchemaError;
-import akkord.protocol.schema.SchemaReply;
-import java.util.Set;
-import akka.actor.typed.Behavior;
-import akka.persistence.typed.PersistenceId;
 import akkord.protocol.schema.SchemaMessage.Command;
+import akkord.protocol.schema.SchemaReply;
 import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -97,7 +97,9 @@ public final class PersistentRegistry implements Decider<RegistryEvent, Registry
             SchemaReply reply = core.handle(command.request());
             replies.add(() -> command.replyTo().tell(reply));
         }
-        metrics.accept(new RegistryMetrics(state.schemaCount(), state.subjectCount(), state.heapBytes(), limits.heapBytesMax()));
-        return DecidedWrite.of(core.events(), () -> replies.forEach(Runnable::run)).confirmedIf(true);
+        metrics.accept(new RegistryMetrics(
+                state.schemaCount(), state.subjectCount(), state.heapBytes(), limits.heapBytesMax()));
+        return DecidedWrite.of(core.events(), () -> replies.forEach(Runnable::run))
+                .confirmedIf(true);
     }
 }

@@ -1,10 +1,10 @@
 package akkord.actors.schema;
 
 import akkord.protocol.metrics.Family;
-import java.util.List;
 import akkord.protocol.metrics.Metric;
-import akkord.protocol.metrics.Reporter;
 import akkord.protocol.metrics.Metric.Kind;
+import akkord.protocol.metrics.Reporter;
+import java.util.List;
 
 /** The registry's size after a batch of commands. */
 public record RegistryMetrics(int schemas, int subjects, long heapBytes, long heapBytesMax) implements Reporter {

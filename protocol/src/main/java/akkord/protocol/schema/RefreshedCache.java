@@ -62,7 +62,8 @@ final class RefreshedCache<K, V> {
         if (entry == null) {
             CompletableFuture<Optional<V>> earlier = inProgress(key);
             if (earlier == null) return load(key);
-            return earlier.thenCompose(value -> value.isPresent() ? CompletableFuture.completedFuture(value) : load(key));
+            return earlier.thenCompose(
+                    value -> value.isPresent() ? CompletableFuture.completedFuture(value) : load(key));
         }
         long now = nanoTime.getAsLong();
         if (now - entry.refreshAtNanos >= 0) {

@@ -43,8 +43,13 @@ public final class SchemaCache implements SchemaLookup {
         long part = limits.bytesMax() / 16;
         long refresh = limits.refreshNanos();
         schemas = new RefreshedCache<>(13 * part, SchemaCache::bytes, refresh, nanoTime, this::loadSchema);
-        idsByGuid = new RefreshedCache<>(part, id -> GUID_BYTES, refresh, nanoTime, (guid, cached) -> ifFound(
-                registry.ask(new SchemaRequest.GetByGuid(guid)).thenApply(SchemaReply.Schema::id)));
+        idsByGuid = new RefreshedCache<>(
+                part,
+                id -> GUID_BYTES,
+                refresh,
+                nanoTime,
+                (guid, cached) ->
+                        ifFound(registry.ask(new SchemaRequest.GetByGuid(guid)).thenApply(SchemaReply.Schema::id)));
         subjects = new RefreshedCache<>(
                 2 * part,
                 versions -> SUBJECT_BYTES + versions.size() * VERSION_BYTES,
@@ -61,10 +66,9 @@ public final class SchemaCache implements SchemaLookup {
     /** A schema that was deleted permanently and registered again has its former GUID, but a new id. */
     @Override
     public CompletableFuture<Optional<ResolvedSchema>> byGuid(UUID guid) {
-        return idsByGuid.get(guid).thenCompose(id -> byId(id)
-                .thenCompose(schema -> schema.isPresent() || id.isEmpty()
-                        ? completedFuture(schema)
-                        : idsByGuid.fresh(guid).thenCompose(this::byId)));
+        return idsByGuid.get(guid).thenCompose(id -> byId(id).thenCompose(schema -> schema.isPresent() || id.isEmpty()
+                ? completedFuture(schema)
+                : idsByGuid.fresh(guid).thenCompose(this::byId)));
     }
 
     private CompletableFuture<Optional<ResolvedSchema>> byId(Optional<Integer> id) {
@@ -101,7 +105,9 @@ public final class SchemaCache implements SchemaLookup {
     private CompletableFuture<Optional<ResolvedSchema>> loadSchema(int id, @Nullable ResolvedSchema cached) {
         return ifFound(registry.ask(new SchemaRequest.GetById(id))).thenCompose(found -> {
             if (found.isEmpty()) return completedFuture(Optional.empty());
-            return cached != null ? completedFuture(Optional.of(cached)) : resolve(id, found.get().schema());
+            return cached != null
+                    ? completedFuture(Optional.of(cached))
+                    : resolve(id, found.get().schema());
         });
     }
 

@@ -51,8 +51,12 @@ public sealed interface SchemaRequest {
      * @param version 0 for the next one
      * @param checked from the previous {@link SchemaReply.NeedsCheck}, once the sender has checked the schema; null at first
      */
-    record Register(String subject, SchemaContent schema, int id, int version, @Nullable CheckBasis checked)
-            implements For<Registration> {}
+    record Register(
+            String subject,
+            SchemaContent schema,
+            int id,
+            int version,
+            @Nullable CheckBasis checked) implements For<Registration> {}
 
     /** @param version {@link #ALL}, or a version's number */
     record Delete(String subject, int version, boolean permanent) implements For<VersionsDeleted> {
@@ -100,8 +104,10 @@ public sealed interface SchemaRequest {
     record ListSubjects(String prefix, Deleted deleted, String after) implements For<Subjects> {}
 
     /** @param after the last entry of the previous page; null at first */
-    record ListVersions(VersionFilter filter, boolean withSchemas, @Nullable SubjectVersion after)
-            implements For<Versions> {}
+    record ListVersions(
+            VersionFilter filter,
+            boolean withSchemas,
+            @Nullable SubjectVersion after) implements For<Versions> {}
 
     /** @param after the last id of the previous page; -1 at first */
     record ListReferrers(String subject, int version, int after) implements For<Referrers> {}

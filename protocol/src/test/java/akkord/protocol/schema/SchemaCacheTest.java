@@ -1,17 +1,17 @@
 package akkord.protocol.schema;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.protocol.domain.RefusedException;
 import java.util.ArrayDeque;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import akkord.protocol.domain.RefusedException;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The test plays the registry, and so decides when each reply arrives. */
@@ -115,7 +115,8 @@ class SchemaCacheTest {
     }
 
     private void replyWithSchema(int id, String text, SchemaReference... references) {
-        requests.remove().complete(new SchemaReply.Schema(id, SchemaContent.of(SchemaType.AVRO, text, List.of(references))));
+        requests.remove()
+                .complete(new SchemaReply.Schema(id, SchemaContent.of(SchemaType.AVRO, text, List.of(references))));
     }
 
     private void replyWithVersions(int... ids) {

@@ -75,7 +75,8 @@ public final class BackupFolder {
     /** Writes the manifest durably, which completes the backup. The partition files are already synced. */
     void finish(BackupContents contents) throws IOException {
         forceNames(path.resolve(RECORDS));
-        String text = (contents.hasSchemas() ? FORMAT_WITH_SCHEMAS : FORMAT) + TextFormat.printer().printToString(contents);
+        String text = (contents.hasSchemas() ? FORMAT_WITH_SCHEMAS : FORMAT)
+                + TextFormat.printer().printToString(contents);
         Path partial = Files.writeString(path.resolve(MANIFEST + ".partial"), text + checksumLine(text));
         try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
             file.force(true);
@@ -110,13 +111,18 @@ public final class BackupFolder {
         BackupContents contents = TopicSelection.of(manifest(), topics, "backup");
         for (BackupTopic topic : contents.getTopicsList())
             for (BackupPartition partition : topic.getPartitionsList())
-                if (partition.getBytes() > 0) verify(
-                        topic.getName() + "-" + partition.getPartition(),
-                        file(topic, partition),
-                        partition.getBytes(),
-                        partition.getCrc32C());
+                if (partition.getBytes() > 0)
+                    verify(
+                            topic.getName() + "-" + partition.getPartition(),
+                            file(topic, partition),
+                            partition.getBytes(),
+                            partition.getCrc32C());
         if (contents.hasSchemas())
-            verify("the schemas", schemas(), contents.getSchemas().getBytes(), contents.getSchemas().getCrc32C());
+            verify(
+                    "the schemas",
+                    schemas(),
+                    contents.getSchemas().getBytes(),
+                    contents.getSchemas().getCrc32C());
         return contents;
     }
 
@@ -141,8 +147,7 @@ public final class BackupFolder {
         String damaged = "The backup of " + what + " is damaged: " + file;
         if (!Files.exists(file)) throw new BackupException(damaged + " is missing.");
         if (Files.size(file) != bytes)
-            throw new BackupException(
-                    damaged + " has " + Files.size(file) + " bytes instead of " + bytes + ".");
+            throw new BackupException(damaged + " has " + Files.size(file) + " bytes instead of " + bytes + ".");
         try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
             in.transferTo(OutputStream.nullOutputStream());
             if ((int) in.getChecksum().getValue() != crc32c)

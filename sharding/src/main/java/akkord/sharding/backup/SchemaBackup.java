@@ -1,21 +1,22 @@
 package akkord.sharding.backup;
 
-import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.AnswerStream;
 import akkord.protocol.grpc.v1.BackupSchemas;
-import java.time.Duration;
 import akkord.protocol.grpc.v1.ExportSchemasRequest;
 import akkord.protocol.grpc.v1.ExportSchemasResponse;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.nio.file.Path;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.AnswerStream;
 import akkord.sharding.client.SchemaMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** Copies the schema registry into a backup's file: the pages of {@code Schemas/Export}, each with its length in front. */
 final class SchemaBackup {
@@ -45,7 +46,8 @@ final class SchemaBackup {
         return refused.code() == Status.Code.UNIMPLEMENTED || refused.code() == Status.Code.FAILED_PRECONDITION;
     }
 
-    private static Optional<BackupSchemas> write(AkkordClient node, Path file) throws IOException, InterruptedException {
+    private static Optional<BackupSchemas> write(AkkordClient node, Path file)
+            throws IOException, InterruptedException {
         BackupSchemas.Builder summary = BackupSchemas.newBuilder();
         boolean hasSettings = false;
         try (FileOutputStream bytes = new FileOutputStream(file.toFile());
@@ -54,17 +56,20 @@ final class SchemaBackup {
                         node.stream(SchemaMethods.EXPORT, ExportSchemasRequest.getDefaultInstance())) {
             for (ExportSchemasResponse page = next(pages); page != null; page = next(pages)) {
                 page.writeDelimitedTo(out);
-                summary.setVersions(summary.getVersions() + page.getVersionsCount()).setNextId(page.getNextId());
+                summary.setVersions(summary.getVersions() + page.getVersionsCount())
+                        .setNextId(page.getNextId());
                 hasSettings |= page.getSettingsCount() > 0;
             }
             bytes.getChannel().force(true);
-            summary.setBytes(bytes.getChannel().size()).setCrc32C((int) out.getChecksum().getValue());
+            summary.setBytes(bytes.getChannel().size())
+                    .setCrc32C((int) out.getChecksum().getValue());
         }
         return summary.getNextId() > 1 || hasSettings ? Optional.of(summary.build()) : Optional.empty();
     }
 
     /** Gives up on a frozen node, so that the export is retried at another. */
-    static @Nullable ExportSchemasResponse next(AnswerStream<?, ExportSchemasResponse> pages) throws InterruptedException {
+    static @Nullable ExportSchemasResponse next(AnswerStream<?, ExportSchemasResponse> pages)
+            throws InterruptedException {
         if (!pages.awaitNext(Duration.ofMinutes(1).toNanos()))
             throw new Retries.NotNowException("the node has sent no schemas for a minute");
         return pages.next();

@@ -1,28 +1,28 @@
 package akkord.sharding.backup;
 
-import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.AnswerStream;
-import java.util.ArrayDeque;
 import akkord.protocol.grpc.v1.BackupContents;
-import java.io.BufferedInputStream;
 import akkord.protocol.grpc.v1.ExportSchemasRequest;
 import akkord.protocol.grpc.v1.ExportSchemasResponse;
+import akkord.protocol.grpc.v1.ImportSchemasRequest;
+import akkord.protocol.grpc.v1.SchemaImport;
+import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.protocol.schema.SubjectConfig;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.AnswerStream;
+import akkord.sharding.client.SchemaMethods;
+import akkord.sharding.client.ServerRefusedException;
+import com.google.common.hash.Hashing;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.io.IOException;
-import akkord.protocol.grpc.v1.ImportSchemasRequest;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import akkord.protocol.grpc.v1.SchemaImport;
-import akkord.sharding.client.SchemaMethods;
-import akkord.protocol.grpc.v1.SchemaVersion;
-import akkord.sharding.client.ServerRefusedException;
 import java.util.Set;
-import akkord.protocol.schema.SubjectConfig;
-import com.google.common.hash.Hashing;
 import java.util.function.Predicate;
 
 /** Restores the schemas of a backup with their ids. It only adds: versions and settings that the cluster has are kept. */
@@ -69,20 +69,24 @@ public final class SchemaRestore {
         Retries.of(() -> {
             try (AnswerStream<ExportSchemasRequest, ExportSchemasResponse> pages =
                     node.stream(SchemaMethods.EXPORT, ExportSchemasRequest.getDefaultInstance())) {
-                for (ExportSchemasResponse page = SchemaBackup.next(pages); page != null; page = SchemaBackup.next(pages))
+                for (ExportSchemasResponse page = SchemaBackup.next(pages);
+                        page != null;
+                        page = SchemaBackup.next(pages))
                     for (SchemaVersion present : page.getVersionsList()) requireSame(present, hashes, ids);
             }
             return true;
         });
     }
 
-    private static void requireSame(SchemaVersion present, Map<Integer, Long> hashes, Map<Key, Integer> ids) throws BackupException {
-        String advice = " than in the backup. Restore into another cluster, or leave the schemas out with --schemas none.";
+    private static void requireSame(SchemaVersion present, Map<Integer, Long> hashes, Map<Key, Integer> ids)
+            throws BackupException {
+        String advice =
+                " than in the backup. Restore into another cluster, or leave the schemas out with --schemas none.";
         if (hashes.getOrDefault(present.getId(), hash(present)) != hash(present))
             throw new BackupException("In this cluster the id " + present.getId() + " names another schema" + advice);
         if (ids.getOrDefault(Key.of(present), present.getId()) != present.getId())
-            throw new BackupException("In this cluster version " + present.getVersion() + " of the subject " + present.getSubject()
-                    + " has another schema" + advice);
+            throw new BackupException("In this cluster version " + present.getVersion() + " of the subject "
+                    + present.getSubject() + " has another schema" + advice);
     }
 
     private static long hash(SchemaVersion version) {
@@ -125,7 +129,8 @@ public final class SchemaRestore {
         Queue<Key> next = new ArrayDeque<>();
         read(page -> page.getVersionsList().forEach(version -> {
             if (subjects.test(version.getSubject())) next.add(Key.of(version));
-            if (version.getSchema().getReferencesCount() > 0) references.put(Key.of(version), version.getSchema().getReferencesList());
+            if (version.getSchema().getReferencesCount() > 0)
+                references.put(Key.of(version), version.getSchema().getReferencesList());
         }));
         Set<Key> selected = new HashSet<>();
         while (!next.isEmpty()) {

@@ -1,6 +1,5 @@
 package akkord.sharding.node;
 
-import akkord.protocol.door.http.registry.RegistryRoutes;
 import akka.actor.typed.ActorSystem;
 import akkord.actors.group.core.consumer.TopicRegex;
 import akkord.protocol.door.grpc.GrpcDoor;
@@ -14,6 +13,7 @@ import akkord.protocol.door.http.consumer.ConsumerRoutes;
 import akkord.protocol.door.http.follow.FollowRoutes;
 import akkord.protocol.door.http.produce.ProduceRoutes;
 import akkord.protocol.door.http.produce.RecordBodies;
+import akkord.protocol.door.http.registry.RegistryRoutes;
 import akkord.protocol.door.http.topic.TopicRoutes;
 import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.services.client.HeldRecords;

@@ -1,6 +1,5 @@
 package akkord.sharding.node;
 
-import akkord.sharding.schema.RegistryLink;
 import akka.Done;
 import akka.actor.BootstrapSetup;
 import akka.actor.typed.ActorSystem;
@@ -27,7 +26,6 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.quota.QuotaLedger;
-import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.security.authorization.AclAuthorizer;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.protocol.services.access.DoorSecurity;
@@ -45,6 +43,7 @@ import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.metadata.ServingCheck;
 import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.schema.RegistryLink;
 import akkord.sharding.settings.LibraryDefaults;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
@@ -289,7 +288,8 @@ final class NodeStart {
                 features,
                 control,
                 groups,
-                new RegistryLink(actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
+                new RegistryLink(
+                        actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
                 transactions);
     }
 

@@ -1,24 +1,24 @@
 package akkord.sharding.schema;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.List;
-import akkord.protocol.metrics.Reporter;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import akkord.actors.schema.PersistentRegistry;
-import akkord.protocol.schema.SchemaError;
-import akkord.protocol.schema.SchemaMessage;
-import akkord.protocol.schema.SchemaReply;
-import akkord.sharding.ask.WellKnown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akkord.actors.schema.PersistentRegistry;
+import akkord.protocol.metrics.Reporter;
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SchemaMessage;
 import akkord.protocol.schema.SchemaMessage.Command;
 import akkord.protocol.schema.SchemaMessage.Invalidate;
 import akkord.protocol.schema.SchemaMessage.Invalidated;
+import akkord.protocol.schema.SchemaReply;
+import akkord.sharding.ask.WellKnown;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs on each node under the same name. It applies invalidations to the node's cache, and on the controller's node it starts the
@@ -44,7 +44,11 @@ final class RegistryHost {
     private @Nullable ActorRef<Command> registry;
     private boolean isCheckScheduled;
 
-    private RegistryHost(ActorContext<SchemaMessage> actor, RegistryLink.Node node, Consumer<Invalidate> invalidate, AtomicReference<Reporter> metrics) {
+    private RegistryHost(
+            ActorContext<SchemaMessage> actor,
+            RegistryLink.Node node,
+            Consumer<Invalidate> invalidate,
+            AtomicReference<Reporter> metrics) {
         this.metrics = metrics;
         this.actor = actor;
         this.node = node;
@@ -52,7 +56,8 @@ final class RegistryHost {
     }
 
     /** @param metrics holds those of the registry while it runs on this node */
-    static Behavior<SchemaMessage> create(RegistryLink.Node node, Consumer<Invalidate> invalidate, AtomicReference<Reporter> metrics) {
+    static Behavior<SchemaMessage> create(
+            RegistryLink.Node node, Consumer<Invalidate> invalidate, AtomicReference<Reporter> metrics) {
         return Behaviors.setup(actor -> {
             RegistryHost host = new RegistryHost(actor, node, invalidate, metrics);
             return Behaviors.receive(SchemaMessage.class)
@@ -80,12 +85,15 @@ final class RegistryHost {
     private void onCommand(Command command) {
         if (!hasController()) {
             command.replyTo()
-                    .tell(new SchemaReply.Refused(SchemaError.UNAVAILABLE, "the schema registry moves to another node"));
+                    .tell(new SchemaReply.Refused(
+                            SchemaError.UNAVAILABLE, "the schema registry moves to another node"));
             return;
         }
         if (registry == null) {
             registry = actor.spawn(
-                    PersistentRegistry.create(actor.getSystem().settings().config().getConfig(RegistryLink.SETTINGS), metrics::set), NAME);
+                    PersistentRegistry.create(
+                            actor.getSystem().settings().config().getConfig(RegistryLink.SETTINGS), metrics::set),
+                    NAME);
             actor.watch(registry);
             scheduleCheck();
         }

@@ -1,40 +1,40 @@
 package akkord.sharding.schema;
 
-import java.util.concurrent.atomic.AtomicReference;
-import akkord.protocol.metrics.Family;
-import java.util.Objects;
-import akkord.protocol.metrics.Reporter;
-import akkord.sharding.ask.Asks;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.function.IntFunction;
-import java.util.List;
+import akka.actor.Address;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeStatus;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import akkord.protocol.domain.Refusal;
+import akkord.protocol.metrics.Family;
+import akkord.protocol.metrics.Reporter;
 import akkord.protocol.schema.SchemaCache;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.schema.SchemaLookup;
 import akkord.protocol.schema.SchemaMessage;
-import akkord.protocol.schema.SchemaRegistry;
-import akkord.protocol.schema.SchemaReply;
-import akkord.protocol.schema.SchemaRequest;
-import java.util.concurrent.TimeUnit;
-import akka.actor.Address;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.schema.SchemaMessage.Command;
 import akkord.protocol.schema.SchemaMessage.Invalidate;
 import akkord.protocol.schema.SchemaMessage.Invalidated;
+import akkord.protocol.schema.SchemaRegistry;
+import akkord.protocol.schema.SchemaReply;
+import akkord.protocol.schema.SchemaRequest;
+import akkord.sharding.ask.Asks;
 import akkord.sharding.schema.RegistryHost.Forward;
 import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** This node's {@link SchemaRegistry}: sends each request to the controller's node, and retries it while the registry moves. */
 public final class RegistryLink implements SchemaRegistry, Reporter {
@@ -65,7 +65,8 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
         config = system.settings().config().getConfig(SETTINGS);
         timeout = config.getDuration("request-timeout");
         requestsMax = config.getInt("requests-max");
-        host = system.systemActorOf(RegistryHost.create(node, this::onInvalidate, metrics), RegistryHost.NAME, Props.empty());
+        host = system.systemActorOf(
+                RegistryHost.create(node, this::onInvalidate, metrics), RegistryHost.NAME, Props.empty());
     }
 
     @Override
@@ -125,7 +126,8 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
                     && !(reply instanceof SchemaReply.Refused refused && refused.error() == SchemaError.UNAVAILABLE);
             if (isFinal) result.complete(reply);
             else if (!request.repeatable())
-                result.complete(unavailable("the schema registry did not confirm the change, which may have been made"));
+                result.complete(
+                        unavailable("the schema registry did not confirm the change, which may have been made"));
             else if (System.nanoTime() - deadlineNanos >= 0)
                 result.complete(unavailable("the schema registry did not answer within " + timeout.toMillis()
                         + " ms; it needs a majority of the journal's voters"));

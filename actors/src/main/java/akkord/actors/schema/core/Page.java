@@ -2,6 +2,7 @@ package akkord.actors.schema.core;
 
 import java.util.ArrayList;
 import java.util.List;
+
 /** Collects the entries of a reply until they would no longer fit a message between nodes, or take much memory once inflated. */
 final class Page<T> {
 

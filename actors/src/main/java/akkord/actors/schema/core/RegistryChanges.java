@@ -1,24 +1,5 @@
 package akkord.actors.schema.core;
 
-import akkord.protocol.schema.CheckBasis;
-import akkord.protocol.schema.CompatibilityLevel;
-import akkord.protocol.schema.EffectiveConfig;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import akkord.protocol.schema.RegistryMode;
-import akkord.protocol.schema.RetiredId;
-import akkord.protocol.schema.SchemaContent;
-import akkord.protocol.schema.SchemaError;
-import akkord.protocol.schema.SchemaException;
-import akkord.protocol.schema.SchemaReference;
-import akkord.protocol.schema.SchemaReply;
-import java.util.Set;
-import akkord.protocol.schema.SubjectConfig;
-import akkord.protocol.schema.SubjectVersion;
-import java.util.UUID;
-import akkord.protocol.schema.VersionEntry;
 import akkord.actors.schema.core.RegistryEvent.ConfigChanged;
 import akkord.actors.schema.core.RegistryEvent.IdsReserved;
 import akkord.actors.schema.core.RegistryEvent.VersionAdded;
@@ -26,10 +7,29 @@ import akkord.actors.schema.core.RegistryEvent.VersionsRemoved;
 import akkord.actors.schema.core.RegistryEvent.VersionsSoftDeleted;
 import akkord.actors.schema.core.RegistrySnapshot.SchemaRow;
 import akkord.actors.schema.core.RegistrySnapshot.VersionRow;
+import akkord.protocol.schema.CheckBasis;
+import akkord.protocol.schema.CompatibilityLevel;
+import akkord.protocol.schema.EffectiveConfig;
+import akkord.protocol.schema.RegistryMode;
+import akkord.protocol.schema.RetiredId;
+import akkord.protocol.schema.SchemaContent;
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SchemaException;
+import akkord.protocol.schema.SchemaReference;
+import akkord.protocol.schema.SchemaReply;
 import akkord.protocol.schema.SchemaRequest.Delete;
 import akkord.protocol.schema.SchemaRequest.Import;
 import akkord.protocol.schema.SchemaRequest.Register;
 import akkord.protocol.schema.SchemaRequest.UpdateConfig;
+import akkord.protocol.schema.SubjectConfig;
+import akkord.protocol.schema.SubjectVersion;
+import akkord.protocol.schema.VersionEntry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Decides the requests that change the registry. Each method throws a {@link SchemaException} to refuse. */
@@ -54,7 +54,9 @@ final class RegistryChanges {
     SchemaReply.Registration register(Register request) {
         String subject = request.subject();
         List<VersionRow> live = RegistryQueries.live(state.versions(subject));
-        Optional<VersionRow> existing = queries.withFingerprint(live, request.schema().fingerprint()).stream()
+        Optional<VersionRow> existing = queries
+                .withFingerprint(live, request.schema().fingerprint())
+                .stream()
                 .filter(version -> request.id() == 0 || request.id() == version.id())
                 .filter(version -> request.version() == 0 || request.version() == version.version())
                 .reduce((earlier, later) -> later);
@@ -70,11 +72,14 @@ final class RegistryChanges {
         if (!imports && !live.isEmpty() && config.compatibility() != CompatibilityLevel.NONE) {
             CheckBasis basis = basis(config.compatibility(), live);
             if (!basis.equals(request.checked()))
-                return new SchemaReply.NeedsCheck(basis, live.get(live.size() - 1).described());
+                return new SchemaReply.NeedsCheck(
+                        basis, live.get(live.size() - 1).described());
         }
         int id = imports
                 ? request.id()
-                : state.schema(request.schema().fingerprint()).map(SchemaRow::id).orElse(state.nextId());
+                : state.schema(request.schema().fingerprint())
+                        .map(SchemaRow::id)
+                        .orElse(state.nextId());
         requireReferences(request.schema(), false);
         add(new SubjectVersion(subject, version, id, false), request.schema());
         return queries.described(state.version(subject, version).orElseThrow());
@@ -117,8 +122,7 @@ final class RegistryChanges {
         requireOwnId(version.id(), schema.fingerprint());
         if (state.schema(schema.guid())
                 .filter(other -> !other.fingerprint().equals(schema.fingerprint()))
-                .isPresent())
-            throw notPermitted("the GUID " + schema.guid() + " belongs to another schema");
+                .isPresent()) throw notPermitted("the GUID " + schema.guid() + " belongs to another schema");
         state.version(version.subject(), version.version()).ifPresent(taken -> {
             throw notPermitted(describe(taken.subject(), taken.version()) + " already exists, with id " + taken.id()
                     + (taken.deleted() ? "; it is soft-deleted" : ""));
@@ -150,14 +154,18 @@ final class RegistryChanges {
 
     SchemaReply.VersionsDeleted delete(Delete request) {
         String subject = request.subject();
-        List<VersionRow> doomed = request.version() == Delete.ALL ? deletable(subject, request.permanent()) : List.of(deletable(request));
+        List<VersionRow> doomed =
+                request.version() == Delete.ALL ? deletable(subject, request.permanent()) : List.of(deletable(request));
         writable(subject);
         Set<VersionRow> together = Set.copyOf(doomed);
         for (VersionRow version : doomed) requireUnreferenced(version, together, request.permanent());
         List<Integer> numbers = doomed.stream().map(VersionRow::version).toList();
-        emit.accept(request.permanent() ? new VersionsRemoved(subject, numbers) : new VersionsSoftDeleted(subject, numbers));
-        if (!request.permanent() && RegistryQueries.live(state.versions(subject)).isEmpty())
-            change(SubjectConfig.none(subject));
+        emit.accept(
+                request.permanent()
+                        ? new VersionsRemoved(subject, numbers)
+                        : new VersionsSoftDeleted(subject, numbers));
+        if (!request.permanent()
+                && RegistryQueries.live(state.versions(subject)).isEmpty()) change(SubjectConfig.none(subject));
         List<Integer> retired = doomed.stream()
                 .map(VersionRow::id)
                 .distinct()
@@ -203,8 +211,10 @@ final class RegistryChanges {
                 .ifPresent(referrer -> {
                     throw new SchemaException(
                             SchemaError.REFERENCED,
-                            "schema " + referrer.row().id() + " references " + describe(version.subject(), version.version())
-                                    + ": delete the versions that have that schema first" + (permanent ? ", permanently" : ""));
+                            "schema " + referrer.row().id() + " references "
+                                    + describe(version.subject(), version.version())
+                                    + ": delete the versions that have that schema first"
+                                    + (permanent ? ", permanently" : ""));
                 });
     }
 
@@ -214,7 +224,8 @@ final class RegistryChanges {
         SchemaReply.Config before = queries.config(subject);
         if (request.clearConfig() || set.compatibility() != null || set.normalize() != null) writable(subject);
         if (set.mode() == RegistryMode.READONLY_OVERRIDE && !subject.isEmpty())
-            throw new SchemaException(SchemaError.INVALID_MODE, "only the whole registry can have mode READONLY_OVERRIDE");
+            throw new SchemaException(
+                    SchemaError.INVALID_MODE, "only the whole registry can have mode READONLY_OVERRIDE");
         if (set.mode() == RegistryMode.IMPORT
                 && before.effective().mode() != RegistryMode.IMPORT
                 && !request.force()
@@ -249,7 +260,8 @@ final class RegistryChanges {
                 if (importVersion(version, entry.content())) added++;
             } catch (SchemaException conflict) {
                 throw new SchemaException(
-                        conflict.error(), describe(version.subject(), version.version()) + ": " + conflict.getMessage());
+                        conflict.error(),
+                        describe(version.subject(), version.version()) + ": " + conflict.getMessage());
             }
         }
         for (SubjectConfig config : request.configs()) {
@@ -282,7 +294,8 @@ final class RegistryChanges {
             next = Math.max(next, id.id() + 1);
         }
         if (!unknown.isEmpty()) requireRoom();
-        if (!unknown.isEmpty() || next > state.nextId()) emit.accept(new IdsReserved(next, List.copyOf(unknown.values())));
+        if (!unknown.isEmpty() || next > state.nextId())
+            emit.accept(new IdsReserved(next, List.copyOf(unknown.values())));
     }
 
     private EffectiveConfig writable(String subject) {

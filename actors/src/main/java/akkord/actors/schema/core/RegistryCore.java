@@ -1,7 +1,5 @@
 package akkord.actors.schema.core;
 
-import java.util.ArrayList;
-import java.util.List;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.schema.SchemaReply;
 import akkord.protocol.schema.SchemaRequest;
@@ -19,6 +17,8 @@ import akkord.protocol.schema.SchemaRequest.ListSubjects;
 import akkord.protocol.schema.SchemaRequest.ListVersions;
 import akkord.protocol.schema.SchemaRequest.Register;
 import akkord.protocol.schema.SchemaRequest.UpdateConfig;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Turns requests into replies and events. Events take effect at once, so that each request of a batch sees the earlier ones. The

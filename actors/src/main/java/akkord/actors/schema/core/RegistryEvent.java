@@ -1,11 +1,12 @@
 package akkord.actors.schema.core;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import akkord.protocol.schema.RetiredId;
 import akkord.protocol.schema.SchemaContent;
 import akkord.protocol.schema.SubjectConfig;
 import akkord.protocol.schema.SubjectVersion;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** A change of the registry. */
 public sealed interface RegistryEvent extends RegistryPersisted {
 

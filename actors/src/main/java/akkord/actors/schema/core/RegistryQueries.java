@@ -1,29 +1,29 @@
 package akkord.actors.schema.core;
 
-import java.util.Collection;
-import java.util.stream.Collectors;
-import java.util.Comparator;
+import akkord.actors.schema.core.RegistrySnapshot.VersionRow;
 import akkord.protocol.schema.Deleted;
-import java.util.List;
-import java.util.Objects;
 import akkord.protocol.schema.RetiredId;
 import akkord.protocol.schema.SchemaContent;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.schema.SchemaReply;
-import akkord.protocol.schema.SubjectConfig;
-import akkord.protocol.schema.SubjectVersion;
-import java.util.TreeMap;
-import java.util.UUID;
-import akkord.protocol.schema.VersionEntry;
-import akkord.protocol.schema.VersionFilter;
-import akkord.actors.schema.core.RegistrySnapshot.VersionRow;
 import akkord.protocol.schema.SchemaRequest.ExportRemainder;
 import akkord.protocol.schema.SchemaRequest.ExportVersions;
 import akkord.protocol.schema.SchemaRequest.Find;
 import akkord.protocol.schema.SchemaRequest.ListReferrers;
 import akkord.protocol.schema.SchemaRequest.ListSubjects;
 import akkord.protocol.schema.SchemaRequest.ListVersions;
+import akkord.protocol.schema.SubjectConfig;
+import akkord.protocol.schema.SubjectVersion;
+import akkord.protocol.schema.VersionEntry;
+import akkord.protocol.schema.VersionFilter;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** Answers the requests that change nothing. Each method throws a {@link SchemaException} to refuse. */
 final class RegistryQueries {
@@ -100,7 +100,8 @@ final class RegistryQueries {
 
     List<VersionRow> withFingerprint(List<VersionRow> versions, UUID fingerprint) {
         return versions.stream()
-                .filter(version -> state.stored(version.id()).row().fingerprint().equals(fingerprint))
+                .filter(version ->
+                        state.stored(version.id()).row().fingerprint().equals(fingerprint))
                 .toList();
     }
 

@@ -1,17 +1,17 @@
 package akkord.actors.schema.core;
 
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import akkord.protocol.schema.RetiredId;
 import akkord.protocol.schema.SchemaReference;
 import akkord.protocol.schema.SchemaText;
 import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schema.SubjectConfig;
 import akkord.protocol.schema.SubjectVersion;
-import java.util.UUID;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registry's whole state. Its rows are stored as arrays without field names, which more than halves the memory that writing a
@@ -33,7 +33,11 @@ public record RegistrySnapshot(
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     @JsonPropertyOrder({"id", "type", "references", "fingerprint", "importedGuid"})
     record SchemaRow(
-            int id, SchemaType type, List<SchemaReference> references, UUID fingerprint, @Nullable UUID importedGuid) {}
+            int id,
+            SchemaType type,
+            List<SchemaReference> references,
+            UUID fingerprint,
+            @Nullable UUID importedGuid) {}
 
     /** @param serial numbers all versions of all subjects in the order in which they were added */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)

@@ -1,30 +1,5 @@
 package akkord.actors.schema.core;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
-import akkord.protocol.schema.CompatibilityLevel;
-import akkord.protocol.schema.EffectiveConfig;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Optional;
-import akkord.protocol.schema.RegistryMode;
-import akkord.protocol.schema.RetiredId;
-import akkord.protocol.schema.SchemaContent;
-import akkord.protocol.schema.SchemaReference;
-import java.util.stream.Stream;
-import akkord.protocol.schema.SubjectConfig;
-import akkord.protocol.schema.SubjectNames;
-import akkord.protocol.schema.SubjectVersion;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.UUID;
 import akkord.actors.schema.core.RegistryEvent.ConfigChanged;
 import akkord.actors.schema.core.RegistryEvent.IdsReserved;
 import akkord.actors.schema.core.RegistryEvent.VersionAdded;
@@ -32,6 +7,31 @@ import akkord.actors.schema.core.RegistryEvent.VersionsRemoved;
 import akkord.actors.schema.core.RegistryEvent.VersionsSoftDeleted;
 import akkord.actors.schema.core.RegistrySnapshot.SchemaRow;
 import akkord.actors.schema.core.RegistrySnapshot.VersionRow;
+import akkord.protocol.schema.CompatibilityLevel;
+import akkord.protocol.schema.EffectiveConfig;
+import akkord.protocol.schema.RegistryMode;
+import akkord.protocol.schema.RetiredId;
+import akkord.protocol.schema.SchemaContent;
+import akkord.protocol.schema.SchemaReference;
+import akkord.protocol.schema.SubjectConfig;
+import akkord.protocol.schema.SubjectNames;
+import akkord.protocol.schema.SubjectVersion;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The registry's subjects, schemas and settings, with their indexes. Only events change it. Not thread-safe. */
 public final class RegistryState {
@@ -122,7 +122,8 @@ public final class RegistryState {
     private void add(SubjectVersion version, @Nullable SchemaContent schema) {
         int id = version.id();
         if (schema != null) {
-            addSchema(new SchemaRow(id, schema.type(), schema.references(), schema.fingerprint(), schema.importedGuid()));
+            addSchema(
+                    new SchemaRow(id, schema.type(), schema.references(), schema.fingerprint(), schema.importedGuid()));
             texts.put(id, schema.text());
             retired.remove(id);
             nextId = Math.max(nextId, id + 1);
@@ -217,7 +218,8 @@ public final class RegistryState {
         long bytes = SCHEMA_BYTES;
         for (SchemaReference reference : row.references())
             bytes += REFERENCE_BYTES
-                    + (long) COPIES * (reference.name().length() + reference.subject().length());
+                    + (long) COPIES
+                            * (reference.name().length() + reference.subject().length());
         return bytes;
     }
 
@@ -271,7 +273,9 @@ public final class RegistryState {
     Collection<List<VersionRow>> subjects(String prefix, String from) {
         String start = from.compareTo(prefix) > 0 ? from : prefix;
         String end = prefix + String.valueOf(Character.MAX_VALUE).repeat(SubjectNames.CHARS_MAX);
-        return start.compareTo(end) > 0 ? List.of() : subjects.subMap(start, true, end, true).values();
+        return start.compareTo(end) > 0
+                ? List.of()
+                : subjects.subMap(start, true, end, true).values();
     }
 
     /** The versions of all subjects from a serial number on. */

@@ -1,12 +1,13 @@
 package akkord.actors.schema.core;
 
-import java.nio.ByteBuffer;
 import akkord.protocol.schema.Deflation;
+import akkord.protocol.schema.SchemaText;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import akkord.protocol.schema.SchemaText;
 import java.util.TreeMap;
+
 /**
  * The texts of all schemas, by id. Texts with neighbouring ids are compressed together, because they share most of their words:
  * alone, a typical schema compresses to a half, and in a block to less than a fifth.
@@ -108,8 +109,9 @@ final class SchemaTexts {
     }
 
     private static byte[] deflate(Map<Integer, byte[]> texts) {
-        ByteBuffer plain = ByteBuffer.allocate(
-                texts.values().stream().mapToInt(text -> 2 * Integer.BYTES + text.length).sum());
+        ByteBuffer plain = ByteBuffer.allocate(texts.values().stream()
+                .mapToInt(text -> 2 * Integer.BYTES + text.length)
+                .sum());
         texts.forEach((id, text) -> plain.putInt(id).putInt(text.length).put(text));
         return Deflation.deflate(plain.array());
     }

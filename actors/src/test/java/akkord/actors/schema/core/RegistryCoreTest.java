@@ -1,29 +1,18 @@
 package akkord.actors.schema.core;
 
-import java.util.ArrayList;
-import akkord.protocol.schema.CheckBasis;
-import akkord.protocol.schema.CompatibilityLevel;
-import akkord.protocol.schema.Deleted;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import akkord.protocol.schema.RegistryMode;
-import akkord.protocol.schema.SchemaContent;
-import akkord.protocol.schema.SchemaError;
-import akkord.protocol.schema.SchemaReply;
-import akkord.protocol.schema.SchemaRequest;
-import akkord.protocol.schema.SubjectConfig;
-import akkord.protocol.schema.SubjectVersion;
-import java.util.UUID;
-import akkord.protocol.schema.VersionEntry;
-import akkord.protocol.schema.VersionFilter;
 import static akkord.actors.schema.core.TestRegistry.schema;
 import static akkord.actors.schema.core.TestRegistry.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.schema.CheckBasis;
+import akkord.protocol.schema.CompatibilityLevel;
+import akkord.protocol.schema.Deleted;
+import akkord.protocol.schema.RegistryMode;
+import akkord.protocol.schema.SchemaContent;
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SchemaReply;
 import akkord.protocol.schema.SchemaReply.NeedsCheck;
+import akkord.protocol.schema.SchemaRequest;
 import akkord.protocol.schema.SchemaRequest.Delete;
 import akkord.protocol.schema.SchemaRequest.GetByGuid;
 import akkord.protocol.schema.SchemaRequest.GetById;
@@ -33,7 +22,19 @@ import akkord.protocol.schema.SchemaRequest.Import;
 import akkord.protocol.schema.SchemaRequest.ListSubjects;
 import akkord.protocol.schema.SchemaRequest.ListVersions;
 import akkord.protocol.schema.SchemaRequest.Register;
+import akkord.protocol.schema.SubjectConfig;
+import akkord.protocol.schema.SubjectVersion;
+import akkord.protocol.schema.VersionEntry;
+import akkord.protocol.schema.VersionFilter;
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class RegistryCoreTest {
@@ -89,14 +90,17 @@ class RegistryCoreTest {
         registry.refuses(new GetVersion("a", 1, false), SchemaError.SUBJECT_NOT_FOUND, "was deleted");
         assertThat(registry.ask(new GetConfig("a")).own().compatibility()).isNull();
         assertThat(registry.handle(new Register("a", schema("other"), 0, 0, null)))
-                .isInstanceOfSatisfying(SchemaReply.Version.class, added -> assertThat(added.version().version()).isEqualTo(2));
+                .isInstanceOfSatisfying(
+                        SchemaReply.Version.class,
+                        added -> assertThat(added.version().version()).isEqualTo(2));
     }
 
     @Test
     void aPermanentDeleteNeedsASoftOneFirstAndRetiresTheId() {
         registry.register("a", "first");
         registry.refuses(new Delete("a", 1, true), SchemaError.VERSION_NOT_SOFT_DELETED, "soft-deleted before");
-        registry.refuses(new Delete("a", Delete.ALL, true), SchemaError.SUBJECT_NOT_SOFT_DELETED, "soft-deleted before");
+        registry.refuses(
+                new Delete("a", Delete.ALL, true), SchemaError.SUBJECT_NOT_SOFT_DELETED, "soft-deleted before");
         registry.ask(new Delete("a", 1, false));
         registry.refuses(new Delete("a", 1, false), SchemaError.VERSION_SOFT_DELETED, "already");
         registry.refuses(new Delete("a", Delete.ALL, false), SchemaError.SUBJECT_SOFT_DELETED, "already");
@@ -120,7 +124,8 @@ class RegistryCoreTest {
         registry.ask(new Delete("money", 1, false));
 
         registry.refuses(new Delete("money", 1, true), SchemaError.REFERENCED, "permanently");
-        registry.refuses(new Register("bill", schema("sum", to(money)), 0, 0, null), SchemaError.INVALID_SCHEMA, "was deleted");
+        registry.refuses(
+                new Register("bill", schema("sum", to(money)), 0, 0, null), SchemaError.INVALID_SCHEMA, "was deleted");
         registry.ask(new Delete("order", 1, true));
         registry.ask(new Delete("money", 1, true));
     }
@@ -130,7 +135,8 @@ class RegistryCoreTest {
         registry.register("a", "first");
         registry.refuses(new Register("b", schema("x"), 7, 0, null), SchemaError.NOT_PERMITTED, "mode IMPORT");
         registry.refuses(
-                new SchemaRequest.UpdateConfig(new SubjectConfig("", null, null, RegistryMode.IMPORT), false, false, false),
+                new SchemaRequest.UpdateConfig(
+                        new SubjectConfig("", null, null, RegistryMode.IMPORT), false, false, false),
                 SchemaError.NOT_PERMITTED,
                 "force");
 
@@ -180,20 +186,24 @@ class RegistryCoreTest {
 
     @Test
     void longListsComeInPagesWithoutGapsOrRepeats() {
-        List<String> names = IntStream.range(0, 600).mapToObj(n -> "x".repeat(200) + (1000 + n)).toList();
+        List<String> names = IntStream.range(0, 600)
+                .mapToObj(n -> "x".repeat(200) + (1000 + n))
+                .toList();
         names.forEach(name -> registry.register(name, "shared"));
         registry.register("y", "shared");
 
         List<String> listed = new ArrayList<>();
         int pages = 0;
         for (boolean more = true; more; pages++) {
-            SchemaReply.Subjects page = registry.ask(new ListSubjects("x", Deleted.EXCLUDE, Iterables.getLast(listed, "")));
+            SchemaReply.Subjects page =
+                    registry.ask(new ListSubjects("x", Deleted.EXCLUDE, Iterables.getLast(listed, "")));
             page.subjects().forEach(subject -> listed.add(subject.latest().subject()));
             more = page.more();
         }
         List<SubjectVersion> uses = new ArrayList<>();
         for (boolean more = true; more; ) {
-            SchemaReply.Versions page = registry.ask(new ListVersions(VersionFilter.ofId(1), false, Iterables.getLast(uses, null)));
+            SchemaReply.Versions page =
+                    registry.ask(new ListVersions(VersionFilter.ofId(1), false, Iterables.getLast(uses, null)));
             page.versions().forEach(entry -> uses.add(entry.version()));
             more = page.more();
         }
@@ -205,6 +215,10 @@ class RegistryCoreTest {
     }
 
     private static Import importOf(String subject, int version, int id, SchemaContent schema) {
-        return new Import(List.of(new VersionEntry(new SubjectVersion(subject, version, id, false), schema)), List.of(), List.of(), 0);
+        return new Import(
+                List.of(new VersionEntry(new SubjectVersion(subject, version, id, false), schema)),
+                List.of(),
+                List.of(),
+                0);
     }
 }

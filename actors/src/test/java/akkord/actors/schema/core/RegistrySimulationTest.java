@@ -1,27 +1,27 @@
 package akkord.actors.schema.core;
 
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import static akkord.actors.schema.core.TestRegistry.schema;
+import static akkord.actors.schema.core.TestRegistry.to;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.schema.SchemaContent;
+import akkord.protocol.schema.SchemaReference;
+import akkord.protocol.schema.SchemaReply;
+import akkord.protocol.schema.SchemaRequest;
+import akkord.protocol.schema.SchemaRequest.Delete;
+import akkord.protocol.schema.SchemaRequest.Import;
+import akkord.protocol.schema.SchemaText;
+import akkord.protocol.schema.SubjectVersion;
+import akkord.protocol.schema.VersionEntry;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import akkord.protocol.schema.SchemaContent;
-import akkord.protocol.schema.SchemaReference;
-import akkord.protocol.schema.SchemaReply;
-import akkord.protocol.schema.SchemaRequest;
-import akkord.protocol.schema.SchemaText;
 import java.util.Set;
-import akkord.protocol.schema.SubjectVersion;
-import akkord.protocol.schema.VersionEntry;
-import static akkord.actors.schema.core.TestRegistry.schema;
-import static akkord.actors.schema.core.TestRegistry.to;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import akkord.protocol.schema.SchemaRequest.Delete;
-import akkord.protocol.schema.SchemaRequest.Import;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Random registrations, imports, deletes, snapshots, restarts and restores. {@code -Dakkord.schemas.seed=N} repeats a history, and
@@ -80,7 +80,8 @@ class RegistrySimulationTest {
         }
 
         private void importOne() {
-            SubjectVersion version = new SubjectVersion(subject(), 1 + random.nextInt(6), 1 + random.nextInt(80), random.nextInt(4) == 0);
+            SubjectVersion version = new SubjectVersion(
+                    subject(), 1 + random.nextInt(6), 1 + random.nextInt(80), random.nextInt(4) == 0);
             VersionEntry entry = new VersionEntry(version, anySchema());
             if (registry.handle(new Import(List.of(entry), List.of(), List.of(), 0)) instanceof SchemaReply.Imported)
                 means(version.id(), entry.content());
@@ -94,21 +95,29 @@ class RegistrySimulationTest {
 
         private void unchangedBy(Runnable event) {
             event.run();
-            assertThat(registry.exported()).map(VersionEntry::version).isEqualTo(versions.stream().map(VersionEntry::version).toList());
+            assertThat(registry.exported())
+                    .map(VersionEntry::version)
+                    .isEqualTo(versions.stream().map(VersionEntry::version).toList());
         }
 
         private void check() {
             Set<SchemaReference> earlier = new HashSet<>();
             for (VersionEntry entry : versions) {
                 means(entry.version().id(), entry.content());
-                assertThat(earlier.containsAll(entry.content().references())).as("references are exported first").isTrue();
-                assertThat(earlier.add(to(entry.version()))).as("a version is exported once").isTrue();
+                assertThat(earlier.containsAll(entry.content().references()))
+                        .as("references are exported first")
+                        .isTrue();
+                assertThat(earlier.add(to(entry.version())))
+                        .as("a version is exported once")
+                        .isTrue();
             }
         }
 
         private void means(int id, SchemaContent schema) {
             String meaning = schema.text().decoded() + schema.references();
-            assertThat(meanings.computeIfAbsent(id, first -> meaning)).as("schema %d", id).isEqualTo(meaning);
+            assertThat(meanings.computeIfAbsent(id, first -> meaning))
+                    .as("schema %d", id)
+                    .isEqualTo(meaning);
         }
 
         private String subject() {
@@ -121,7 +130,9 @@ class RegistrySimulationTest {
             String text = ("text é " + number).repeat(number == 0 ? SchemaText.PLAIN_BYTES_MAX / 4 : 1);
             return versions.isEmpty() || random.nextInt(4) > 0
                     ? schema(text)
-                    : schema(text, to(versions.get(random.nextInt(versions.size())).version()));
+                    : schema(
+                            text,
+                            to(versions.get(random.nextInt(versions.size())).version()));
         }
     }
 }

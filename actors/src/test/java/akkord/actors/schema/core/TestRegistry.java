@@ -1,24 +1,24 @@
 package akkord.actors.schema.core;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akkord.protocol.schema.CompatibilityLevel;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import akkord.protocol.schema.RegistryMode;
 import akkord.protocol.schema.SchemaContent;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaReference;
 import akkord.protocol.schema.SchemaReply;
+import akkord.protocol.schema.SchemaReply.NeedsCheck;
+import akkord.protocol.schema.SchemaReply.Refused;
 import akkord.protocol.schema.SchemaRequest;
+import akkord.protocol.schema.SchemaRequest.Register;
 import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schema.SubjectConfig;
 import akkord.protocol.schema.SubjectVersion;
 import akkord.protocol.schema.VersionEntry;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import akkord.protocol.schema.SchemaReply.NeedsCheck;
-import akkord.protocol.schema.SchemaReply.Refused;
-import akkord.protocol.schema.SchemaRequest.Register;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The rules with a journal in memory. Every schema counts as compatible. */
 final class TestRegistry {
@@ -41,7 +41,8 @@ final class TestRegistry {
     }
 
     static SchemaReference to(SubjectVersion version) {
-        return new SchemaReference(version.subject() + version.version(), version.subject(), version.version(), version.id());
+        return new SchemaReference(
+                version.subject() + version.version(), version.subject(), version.version(), version.id());
     }
 
     SchemaReply handle(SchemaRequest request) {

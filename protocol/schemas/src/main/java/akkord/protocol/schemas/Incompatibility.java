@@ -12,7 +12,8 @@ public record Incompatibility(String field, String reason) {
     public static final int REPORTED_MAX = 100;
 
     public static Incompatibility ofFormats(ParsedSchema reader, ParsedSchema writer) {
-        return new Incompatibility("", "the reader's format is " + reader.type() + ", the writer's is " + writer.type());
+        return new Incompatibility(
+                "", "the reader's format is " + reader.type() + ", the writer's is " + writer.type());
     }
 
     /** The path of the field {@code name} below {@code path}. */

@@ -1,6 +1,5 @@
 package akkord.protocol.security.admin;
 
-import java.util.stream.Stream;
 import akka.actor.typed.ActorRef;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.controller.ControllerCommand;
@@ -19,8 +18,8 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.Authorizer;
-import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.QuotaChange;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
 import java.time.Duration;
@@ -36,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Asks the controller to change users, ACLs and quotas, and completes once this node's image shows the change, with one
@@ -86,7 +86,8 @@ public final class SecurityAdmin {
 
     public CompletionStage<List<SecurityResult>> createAcls(List<Acl> acls) {
         if (!authorizer.isEnabled()) return refused(acls, NO_AUTHORIZER);
-        Optional<Refusal> tooEarly = refusalOf(acls.stream().map(acl -> acl.pattern().type()));
+        Optional<Refusal> tooEarly =
+                refusalOf(acls.stream().map(acl -> acl.pattern().type()));
         if (tooEarly.isPresent()) return refused(acls, tooEarly.get());
         // Denials go first, so that between two parts no caller has a right that it lacks both before and after.
         List<Acl> ordered = acls.stream()

@@ -26,7 +26,9 @@ final class BackupOutput implements BackupListener, AutoCloseable {
                 .mapToLong(BackupPartition::getBytes)
                 .sum();
         return Quantities.count(contents.getTopicsCount(), "topic") + " (" + Quantities.size(bytes) + ")"
-                + (contents.hasSchemas() ? ", " + Quantities.count(contents.getSchemas().getVersions(), "schema version") : "")
+                + (contents.hasSchemas()
+                        ? ", " + Quantities.count(contents.getSchemas().getVersions(), "schema version")
+                        : "")
                 + " and "
                 + Quantities.count(contents.getGroupsCount(), "group") + " as of "
                 + Instant.ofEpochMilli(contents.getTakenMs());

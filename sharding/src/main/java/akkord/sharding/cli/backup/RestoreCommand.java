@@ -1,10 +1,10 @@
 package akkord.sharding.cli.backup;
 
-import akkord.sharding.backup.SchemaRestore;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.Restore;
+import akkord.sharding.backup.SchemaRestore;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
@@ -75,7 +75,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--schemas",
             paramLabel = "all|topics|none",
-            description = "Which subjects to restore; topics: those whose names begin with a restored topic's and a dash (default: all, or topics with --topic).")
+            description =
+                    "Which subjects to restore; topics: those whose names begin with a restored topic's and a dash (default: all, or topics with --topic).")
     private @Nullable SchemaChoice schemas;
 
     @Option(names = "--dry-run", description = "Check the backup and the cluster; change nothing.")
@@ -95,8 +96,13 @@ public final class RestoreCommand implements Callable<Integer> {
             if (!dryRun && schemas() != SchemaChoice.NONE) registry.run(System.currentTimeMillis());
             if (!dryRun) restore.run(output);
         }
-        Invocation.out(spec).println((dryRun ? "Would restore " : "Restored ") + BackupOutput.summary(
-                schemas() == SchemaChoice.ALL ? contents : contents.toBuilder().clearSchemas().build()) + ".");
+        Invocation.out(spec)
+                .println((dryRun ? "Would restore " : "Restored ")
+                        + BackupOutput.summary(
+                                schemas() == SchemaChoice.ALL
+                                        ? contents
+                                        : contents.toBuilder().clearSchemas().build())
+                        + ".");
         return 0;
     }
 

@@ -1,5 +1,6 @@
 package akkord.sharding.cli.schema;
 
+import akkord.protocol.grpc.v1.SchemaVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import akkord.protocol.grpc.v1.SchemaVersion;
+
 /** Orders versions for an import: by id, which the registry stores best, but each after the versions that it references. */
 final class ImportOrder {
 
@@ -23,7 +24,9 @@ final class ImportOrder {
         Map<Key, SchemaVersion> unvisited = new HashMap<>();
         versions.forEach(version -> unvisited.put(key(version), version));
         List<SchemaVersion> ordered = new ArrayList<>();
-        for (SchemaVersion root : versions.stream().sorted(Comparator.comparingInt(SchemaVersion::getId)).toList()) {
+        for (SchemaVersion root : versions.stream()
+                .sorted(Comparator.comparingInt(SchemaVersion::getId))
+                .toList()) {
             Deque<SchemaVersion> path = new ArrayDeque<>();
             if (unvisited.remove(key(root)) != null) path.push(root);
             while (!path.isEmpty()) {

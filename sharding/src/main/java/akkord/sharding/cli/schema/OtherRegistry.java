@@ -1,24 +1,26 @@
 package akkord.sharding.cli.schema;
 
-import java.util.ArrayList;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import akkord.protocol.grpc.v1.SchemaDefinition;
-import akkord.protocol.grpc.v1.SchemaVersion;
-import java.util.Set;
-import akkord.protocol.grpc.v1.SubjectSettings;
-import java.util.TreeSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.grpc.v1.SchemaDefinition;
+import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.protocol.grpc.v1.SubjectSettings;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a registry that has Confluent's REST API. It uses only requests that Karapace, Redpanda and Apicurio answer too. */
 final class OtherRegistry {
@@ -44,7 +46,8 @@ final class OtherRegistry {
     List<String> subjects() throws IOException {
         JsonNode subjects = get("/subjects?deleted=true")
                 .filter(JsonNode::isArray)
-                .orElseThrow(() -> new IOException("There is no schema registry at " + url + ": it lists no subjects."));
+                .orElseThrow(
+                        () -> new IOException("There is no schema registry at " + url + ": it lists no subjects."));
         List<String> names = new ArrayList<>();
         subjects.forEach(name -> names.add(name.asText()));
         return names;
@@ -87,13 +90,18 @@ final class OtherRegistry {
 
     /** The subject's own settings; the registry's if {@code subject} is empty. Modes are not copied. */
     Optional<SubjectSettings> settings(String subject) throws IOException {
-        return get(subject.isEmpty() ? "/config" : "/config/" + encoded(subject)).map(json -> {
-            SubjectSettings.Builder settings = SubjectSettings.newBuilder().setSubject(subject);
-            if (json.hasNonNull("compatibilityLevel"))
-                settings.getSettingsBuilder().setCompatibility(json.get("compatibilityLevel").asText());
-            if (json.hasNonNull("normalize")) settings.getSettingsBuilder().setNormalize(json.get("normalize").asBoolean());
-            return settings.build();
-        });
+        return get(subject.isEmpty() ? "/config" : "/config/" + encoded(subject))
+                .map(json -> {
+                    SubjectSettings.Builder settings =
+                            SubjectSettings.newBuilder().setSubject(subject);
+                    if (json.hasNonNull("compatibilityLevel"))
+                        settings.getSettingsBuilder()
+                                .setCompatibility(json.get("compatibilityLevel").asText());
+                    if (json.hasNonNull("normalize"))
+                        settings.getSettingsBuilder()
+                                .setNormalize(json.get("normalize").asBoolean());
+                    return settings.build();
+                });
     }
 
     /** The highest id that the registry has given, if it tells; it may belong to a permanently deleted schema. */
@@ -118,7 +126,8 @@ final class OtherRegistry {
         int status;
         byte[] body;
         try {
-            HttpURLConnection connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection();
+            HttpURLConnection connection =
+                    (HttpURLConnection) URI.create(url + path).toURL().openConnection();
             connection.setInstanceFollowRedirects(false);
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);
@@ -136,7 +145,8 @@ final class OtherRegistry {
         if (status != HttpURLConnection.HTTP_OK)
             throw new IOException(answered + " with the status " + status + ": "
                     + Ascii.truncate(new String(body, UTF_8).replaceAll("\\s+", " "), 200, "..."));
-        if (body.length > RESPONSE_BYTES_MAX) throw new IOException(answered + " with more than " + RESPONSE_BYTES_MAX + " bytes.");
+        if (body.length > RESPONSE_BYTES_MAX)
+            throw new IOException(answered + " with more than " + RESPONSE_BYTES_MAX + " bytes.");
         try {
             return Optional.of(JSON.readTree(body));
         } catch (JsonProcessingException wrong) {

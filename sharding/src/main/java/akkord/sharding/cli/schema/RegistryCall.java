@@ -1,25 +1,25 @@
 package akkord.sharding.cli.schema;
 
+import akkord.protocol.schema.SubjectVersion;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.MessageJson;
+import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import java.util.ArrayList;
-import picocli.CommandLine.Model.CommandSpec;
-import java.util.function.Function;
-import akkord.sharding.cli.Invocation;
-import java.util.List;
-import akkord.sharding.cli.output.MessageJson;
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import picocli.CommandLine.Mixin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import akkord.sharding.cli.output.OutputFormat;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import akkord.protocol.schema.SubjectVersion;
-import akkord.sharding.cli.output.Table;
-import akkord.sharding.cli.Connection;
-import com.google.protobuf.Message;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** Shared by the schema commands: the node to ask, and whether to print text or JSON. */
 @Command
@@ -44,7 +44,8 @@ final class RegistryCall {
     }
 
     /** The entries of all pages of a streaming method. */
-    <Q, R, T> List<T> all(MethodDescriptor<Q, R> method, Q request, Function<R, List<T>> entries) throws InterruptedException {
+    <Q, R, T> List<T> all(MethodDescriptor<Q, R> method, Q request, Function<R, List<T>> entries)
+            throws InterruptedException {
         List<T> all = new ArrayList<>();
         try (AkkordClient client = open();
                 AnswerStream<Q, R> pages = client.stream(method, request)) {
@@ -62,7 +63,6 @@ final class RegistryCall {
         else if (all.isEmpty()) Invocation.err(spec).println(ifNone);
         else table.print(Invocation.out(spec));
     }
-
 
     ParameterException misuse(String sentence) {
         return Invocation.misuse(spec, sentence);

@@ -1,20 +1,21 @@
 package akkord.sharding.cli.schema;
 
-import java.util.concurrent.Callable;
 import akkord.protocol.grpc.v1.CheckSchemaRequest;
 import akkord.protocol.grpc.v1.CheckSchemaResponse;
 import akkord.sharding.cli.CommandFailedException;
-import java.io.IOException;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
 import akkord.sharding.client.SchemaMethods;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code akkord schema check}. */
 @Command(
         name = "check",
-        description = "Check whether a subject would accept a schema, and register nothing. Exit code 1 if it is incompatible.",
+        description =
+                "Check whether a subject would accept a schema, and register nothing. Exit code 1 if it is incompatible.",
         footer = {"", "Example:", "  akkord schema check orders-value order.avsc"})
 final class SchemaCheckCommand implements Callable<Integer> {
 

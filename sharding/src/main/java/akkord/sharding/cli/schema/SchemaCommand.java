@@ -1,10 +1,10 @@
 package akkord.sharding.cli.schema;
 
-import picocli.CommandLine.Model.CommandSpec;
 import akkord.sharding.cli.Invocation;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** {@code akkord schema}: names its subcommands. */
 @Command(
@@ -27,6 +27,7 @@ public final class SchemaCommand implements Runnable {
 
     @Override
     public void run() {
-        throw Invocation.misuse(spec, "Say what to do with schemas: register, list, get, check, config, delete or import.");
+        throw Invocation.misuse(
+                spec, "Say what to do with schemas: register, list, get, check, config, delete or import.");
     }
 }

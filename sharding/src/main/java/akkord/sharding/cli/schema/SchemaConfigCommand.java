@@ -1,29 +1,38 @@
 package akkord.sharding.cli.schema;
 
-import akkord.sharding.client.AkkordClient;
-import java.util.concurrent.Callable;
 import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
 import akkord.protocol.grpc.v1.GetSchemaSettingsResponse;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Parameters;
-import java.io.PrintWriter;
-import akkord.sharding.client.SchemaMethods;
 import akkord.protocol.grpc.v1.SchemaSettings;
-import java.io.StringWriter;
-import akkord.sharding.cli.output.Table;
 import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
+import akkord.sharding.cli.output.Table;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.SchemaMethods;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code akkord schema config}. */
 @Command(
         name = "config",
-        description = "Show or change the compatibility level, normalization and mode of a subject, or of the whole registry.",
-        footer = {"", "Examples:", "  akkord schema config", "  akkord schema config orders-value --compatibility full_transitive"})
+        description =
+                "Show or change the compatibility level, normalization and mode of a subject, or of the whole registry.",
+        footer = {
+            "",
+            "Examples:",
+            "  akkord schema config",
+            "  akkord schema config orders-value --compatibility full_transitive"
+        })
 final class SchemaConfigCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "SUBJECT", description = "Default: the registry, whose settings its subjects inherit.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "SUBJECT",
+            description = "Default: the registry, whose settings its subjects inherit.")
     private String subject = "";
 
     @Option(
@@ -32,7 +41,11 @@ final class SchemaConfigCommand implements Callable<Integer> {
             description = "none, backward, forward or full; the last three also with _transitive.")
     private @Nullable String compatibility;
 
-    @Option(names = "--normalize", arity = "1", paramLabel = "true|false", description = "Whether every schema is normalized.")
+    @Option(
+            names = "--normalize",
+            arity = "1",
+            paramLabel = "true|false",
+            description = "Whether every schema is normalized.")
     private @Nullable Boolean normalize;
 
     @Option(names = "--mode", paramLabel = "MODE", description = "readwrite, readonly, readonly_override or import.")
@@ -41,7 +54,9 @@ final class SchemaConfigCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Enter mode import although there are versions.")
     private boolean force;
 
-    @Option(names = "--reset", description = "First remove the own level and normalization, so that they are inherited.")
+    @Option(
+            names = "--reset",
+            description = "First remove the own level and normalization, so that they are inherited.")
     private boolean reset;
 
     @Option(names = "--reset-mode", description = "First remove the own mode.")

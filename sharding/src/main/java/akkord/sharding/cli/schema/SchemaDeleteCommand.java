@@ -1,36 +1,46 @@
 package akkord.sharding.cli.schema;
 
-import akkord.sharding.client.AkkordClient;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteSchemaResponse;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Parameters;
+import akkord.protocol.schema.SubjectVersion;
+import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.SchemaMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
-import akkord.protocol.schema.SubjectVersion;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code akkord schema delete}. */
 @Command(
         name = "delete",
         description = "Delete a subject or one version. Its schemas stay readable by id, unless --permanent is given.",
-        footer = {"", "Examples:", "  akkord schema delete orders-value 3", "  akkord schema delete orders-value --permanent"})
+        footer = {
+            "",
+            "Examples:",
+            "  akkord schema delete orders-value 3",
+            "  akkord schema delete orders-value --permanent"
+        })
 final class SchemaDeleteCommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "SUBJECT", description = "The subject to delete from.")
     private String subject = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "VERSION", description = "A number, or latest (default: all versions).")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "VERSION",
+            description = "A number, or latest (default: all versions).")
     private @Nullable String version;
 
     @Option(
             names = "--permanent",
-            description = "Also remove the schemas that no other version has. Records that have their ids can no longer be decoded.")
+            description =
+                    "Also remove the schemas that no other version has. Records that have their ids can no longer be decoded.")
     private boolean permanent;
 
     @Mixin
@@ -47,8 +57,11 @@ final class SchemaDeleteCommand implements Callable<Integer> {
         }
         call.print(
                 deleted,
-                (permanent ? "Permanently deleted " : "Deleted ") + (deleted.getVersionsCount() == 1 ? "version " : "versions ")
-                        + deleted.getVersionsList().stream().map(String::valueOf).collect(Collectors.joining(", "))
+                (permanent ? "Permanently deleted " : "Deleted ")
+                        + (deleted.getVersionsCount() == 1 ? "version " : "versions ")
+                        + deleted.getVersionsList().stream()
+                                .map(String::valueOf)
+                                .collect(Collectors.joining(", "))
                         + " of " + subject + ".");
         return 0;
     }

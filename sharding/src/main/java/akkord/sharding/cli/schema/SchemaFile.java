@@ -1,25 +1,25 @@
 package akkord.sharding.cli.schema;
 
-import java.nio.ByteBuffer;
-import akkord.sharding.cli.CommandFailedException;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import akkord.protocol.grpc.v1.SchemaDefinition;
-import akkord.protocol.schema.SchemaType;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.grpc.v1.SchemaDefinition;
+import akkord.protocol.schema.SchemaType;
+import akkord.sharding.cli.CommandFailedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The arguments that name a subject and a schema for it. */
 @Command
@@ -47,7 +47,8 @@ final class SchemaFile {
     @Option(
             names = "--reference",
             paramLabel = "NAME=SUBJECT[:VERSION]",
-            description = "Where a type, import or $$ref of the schema is registered (default version: latest). May be repeated.")
+            description =
+                    "Where a type, import or $$ref of the schema is registered (default version: latest). May be repeated.")
     private final Map<String, String> references = new LinkedHashMap<>();
 
     String subject() {
@@ -73,7 +74,8 @@ final class SchemaFile {
         try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX)
-                throw new CommandFailedException(file + " has more than " + BYTES_MAX + " bytes, which is too large for a schema.");
+                throw new CommandFailedException(
+                        file + " has more than " + BYTES_MAX + " bytes, which is too large for a schema.");
             String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (CharacterCodingException wrong) {

@@ -1,26 +1,36 @@
 package akkord.sharding.cli.schema;
 
-import java.util.concurrent.Callable;
 import akkord.protocol.grpc.v1.GetSchemaRequest;
 import akkord.protocol.grpc.v1.GetSchemaResponse;
 import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import picocli.CommandLine.Parameters;
-import akkord.sharding.client.SchemaMethods;
 import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.sharding.client.SchemaMethods;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code akkord schema get}. */
 @Command(
         name = "get",
         description = "Print a schema's text. With --output json also its id, type and references.",
-        footer = {"", "Examples:", "  akkord schema get orders-value", "  akkord schema get orders-value 2", "  akkord schema get --id 7"})
+        footer = {
+            "",
+            "Examples:",
+            "  akkord schema get orders-value",
+            "  akkord schema get orders-value 2",
+            "  akkord schema get --id 7"
+        })
 final class SchemaGetCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "SUBJECT", description = "The subject whose schema is printed.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "SUBJECT",
+            description = "The subject whose schema is printed.")
     private @Nullable String subject;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "VERSION", description = "A number, or latest (the default).")
@@ -40,7 +50,10 @@ final class SchemaGetCommand implements Callable<Integer> {
         if (id != null && subject == null) {
             GetSchemaResponse found = call.ask(
                     SchemaMethods.GET,
-                    GetSchemaRequest.newBuilder().setId(id).setWithSubjects(true).build());
+                    GetSchemaRequest.newBuilder()
+                            .setId(id)
+                            .setWithSubjects(true)
+                            .build());
             call.print(found, found.getSchema().getText().stripTrailing());
         } else if (id == null && subject != null) {
             SchemaVersion found = call.ask(

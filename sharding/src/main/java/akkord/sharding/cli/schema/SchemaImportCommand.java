@@ -1,35 +1,35 @@
 package akkord.sharding.cli.schema;
 
-import akkord.sharding.client.AkkordClient;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.concurrent.Callable;
-import akkord.sharding.cli.CommandFailedException;
-import picocli.CommandLine.Model.CommandSpec;
-import java.nio.file.Files;
-import java.io.IOException;
-import akkord.protocol.grpc.v1.ImportSchemasRequest;
-import akkord.sharding.cli.Invocation;
-import java.util.List;
-import com.google.common.collect.Lists;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import akkord.sharding.cli.output.Quantities;
-import akkord.sharding.client.SchemaMethods;
-import akkord.protocol.grpc.v1.SchemaVersion;
-import akkord.sharding.client.ServerRefusedException;
-import picocli.CommandLine.Spec;
-import io.grpc.Status;
-import akkord.protocol.grpc.v1.SubjectSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.grpc.v1.ImportSchemasRequest;
+import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.protocol.grpc.v1.SubjectSettings;
+import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.Quantities;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.SchemaMethods;
+import akkord.sharding.client.ServerRefusedException;
+import com.google.common.collect.Lists;
+import io.grpc.Status;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code akkord schema import}. */
 @Command(
@@ -51,7 +51,10 @@ final class SchemaImportCommand implements Callable<Integer> {
     @Parameters(paramLabel = "URL", description = "A registry with Confluent's REST API.")
     private String url = "";
 
-    @Option(names = "--source-user", paramLabel = "NAME", description = "Log in at the other registry with this name or API key.")
+    @Option(
+            names = "--source-user",
+            paramLabel = "NAME",
+            description = "Log in at the other registry with this name or API key.")
     private @Nullable String user;
 
     @Option(
@@ -60,7 +63,9 @@ final class SchemaImportCommand implements Callable<Integer> {
             description = "Has the password of --source-user; without that option, a bearer token.")
     private @Nullable Path secretFile;
 
-    @Option(names = "--drop-contracts", description = "Copy schemas that have metadata or rules without them, instead of leaving them out.")
+    @Option(
+            names = "--drop-contracts",
+            description = "Copy schemas that have metadata or rules without them, instead of leaving them out.")
     private boolean dropContracts;
 
     @Mixin
@@ -81,7 +86,9 @@ final class SchemaImportCommand implements Callable<Integer> {
             copy(source, node);
         }
         Invocation.out(spec).println("Imported " + Quantities.count(copied, "version") + ".");
-        if (leftOut > 0) throw new CommandFailedException("The import has left out " + leftOut + " of the versions and subjects; see above.");
+        if (leftOut > 0)
+            throw new CommandFailedException(
+                    "The import has left out " + leftOut + " of the versions and subjects; see above.");
         return 0;
     }
 
@@ -92,7 +99,8 @@ final class SchemaImportCommand implements Callable<Integer> {
         int highestId = 0;
         for (String subject : source.subjects()) {
             if (subject.startsWith(":.")) {
-                leaveOut("subject " + subject + " is in a schema context, and this registry has only the default context");
+                leaveOut("subject " + subject
+                        + " is in a schema context, and this registry has only the default context");
                 continue;
             }
             source.settings(subject).ifPresent(settings::add);
@@ -126,7 +134,8 @@ final class SchemaImportCommand implements Callable<Integer> {
             send(node, ImportSchemasRequest.newBuilder().addAllVersions(versions));
             copied += versions.size();
         } catch (ServerRefusedException refused) {
-            if (refused.code() != Status.Code.INVALID_ARGUMENT && refused.code() != Status.Code.FAILED_PRECONDITION) throw refused;
+            if (refused.code() != Status.Code.INVALID_ARGUMENT && refused.code() != Status.Code.FAILED_PRECONDITION)
+                throw refused;
             if (versions.size() == 1) leaveOut(String.valueOf(refused.getMessage()));
             else for (SchemaVersion version : versions) sendVersions(node, List.of(version));
         }
@@ -149,7 +158,8 @@ final class SchemaImportCommand implements Callable<Integer> {
         try {
             URI uri = new URI(url);
             if (uri.getRawUserInfo() != null)
-                throw Invocation.misuse(spec, "Give the credentials with --source-user and --source-secret-file, not in the URL.");
+                throw Invocation.misuse(
+                        spec, "Give the credentials with --source-user and --source-secret-file, not in the URL.");
             if (url.matches("https?://[^/?#]+[^?#]*")) return url;
         } catch (URISyntaxException wrong) {
             throw Invocation.misuse(spec, "The URL is malformed: " + wrong.getReason() + ".");
@@ -158,7 +168,8 @@ final class SchemaImportCommand implements Callable<Integer> {
     }
 
     private @Nullable String authorization() throws IOException {
-        if (secretFile == null && user != null) throw Invocation.misuse(spec, "--source-user needs --source-secret-file.");
+        if (secretFile == null && user != null)
+            throw Invocation.misuse(spec, "--source-user needs --source-secret-file.");
         if (secretFile == null) return null;
         String secret = Files.readString(secretFile).lines().findFirst().orElse("");
         return user == null

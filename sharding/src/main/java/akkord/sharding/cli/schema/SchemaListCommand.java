@@ -1,21 +1,21 @@
 package akkord.sharding.cli.schema;
 
-import java.util.concurrent.Callable;
 import akkord.protocol.grpc.v1.DeletedSchemas;
-import java.util.List;
 import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
 import akkord.protocol.grpc.v1.ListSchemaVersionsResponse;
 import akkord.protocol.grpc.v1.ListSubjectsRequest;
 import akkord.protocol.grpc.v1.ListSubjectsResponse;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Parameters;
-import akkord.sharding.client.SchemaMethods;
 import akkord.protocol.grpc.v1.SchemaVersion;
 import akkord.protocol.grpc.v1.SubjectSummary;
 import akkord.sharding.cli.output.Table;
+import akkord.sharding.client.SchemaMethods;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code akkord schema list}. */
 @Command(
@@ -35,7 +35,8 @@ final class SchemaListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        DeletedSchemas deleted = withDeleted ? DeletedSchemas.DELETED_SCHEMAS_INCLUDE : DeletedSchemas.DELETED_SCHEMAS_EXCLUDE;
+        DeletedSchemas deleted =
+                withDeleted ? DeletedSchemas.DELETED_SCHEMAS_INCLUDE : DeletedSchemas.DELETED_SCHEMAS_EXCLUDE;
         if (subject == null) listSubjects(deleted);
         else listVersions(subject, deleted);
         return 0;
@@ -62,7 +63,10 @@ final class SchemaListCommand implements Callable<Integer> {
     private void listVersions(String name, DeletedSchemas deleted) throws InterruptedException {
         List<SchemaVersion> versions = call.all(
                 SchemaMethods.LIST_VERSIONS,
-                ListSchemaVersionsRequest.newBuilder().setSubject(name).setDeleted(deleted).build(),
+                ListSchemaVersionsRequest.newBuilder()
+                        .setSubject(name)
+                        .setDeleted(deleted)
+                        .build(),
                 ListSchemaVersionsResponse::getVersionsList);
         Table table = new Table("VERSION", "ID", "STATE");
         for (SchemaVersion each : versions) table.row(each.getVersion(), each.getId(), state(each.getDeleted()));

@@ -1,12 +1,12 @@
 package akkord.sharding.cli.schema;
 
-import java.util.concurrent.Callable;
-import java.io.IOException;
-import picocli.CommandLine.Mixin;
 import akkord.protocol.grpc.v1.RegisterSchemaRequest;
-import akkord.sharding.client.SchemaMethods;
 import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.sharding.client.SchemaMethods;
+import java.io.IOException;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code akkord schema register}. */
@@ -24,7 +24,9 @@ final class SchemaRegisterCommand implements Callable<Integer> {
     @Mixin
     private final SchemaFile schema = new SchemaFile();
 
-    @Option(names = "--normalize", description = "Store the normalized form, so that an order without meaning makes no new version.")
+    @Option(
+            names = "--normalize",
+            description = "Store the normalized form, so that an order without meaning makes no new version.")
     private boolean normalize;
 
     @Mixin
@@ -41,7 +43,8 @@ final class SchemaRegisterCommand implements Callable<Integer> {
                         .build());
         call.print(
                 version,
-                "The schema is version " + version.getVersion() + " of " + version.getSubject() + ", with id " + version.getId() + ".");
+                "The schema is version " + version.getVersion() + " of " + version.getSubject() + ", with id "
+                        + version.getId() + ".");
         return 0;
     }
 }

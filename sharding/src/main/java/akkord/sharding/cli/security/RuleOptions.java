@@ -39,7 +39,10 @@ final class RuleOptions {
     @Option(names = "--transactional-id", paramLabel = "NAME", description = "A transactional id, in the same way.")
     private final List<String> transactionalIds = new ArrayList<>();
 
-    @Option(names = "--subject", paramLabel = "NAME", description = "A subject of the schema registry, in the same way.")
+    @Option(
+            names = "--subject",
+            paramLabel = "NAME",
+            description = "A subject of the schema registry, in the same way.")
     private final List<String> subjects = new ArrayList<>();
 
     @Option(names = "--cluster", description = "The cluster itself.")

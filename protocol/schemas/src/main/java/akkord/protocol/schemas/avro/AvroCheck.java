@@ -30,7 +30,8 @@ final class AvroCheck {
         }
         int left = check.in.remaining();
         if (left > 0)
-            throw new InvalidPayloadException(left + (left == 1 ? " byte follows" : " bytes follow") + " the last field");
+            throw new InvalidPayloadException(
+                    left + (left == 1 ? " byte follows" : " bytes follow") + " the last field");
     }
 
     /** The depth inside a record, array or map that is at {@code depth}. */

@@ -99,7 +99,8 @@ public final class AvroSchema implements ParsedSchema {
     @Override
     public String normalized() {
         String sorted = JsonInput.sorted(JsonInput.schema(canonical, limits)).toString();
-        return parse(new SchemaSource(SchemaType.AVRO, sorted, references), limits).canonical();
+        return parse(new SchemaSource(SchemaType.AVRO, sorted, references), limits)
+                .canonical();
     }
 
     @Override

@@ -32,7 +32,8 @@ final class BoundedPattern implements RegularExpression {
         try {
             this.pattern = Pattern.compile(EcmaSyntax.toJdk(source));
         } catch (PatternSyntaxException invalid) {
-            throw new InvalidSchemaException("The pattern " + name() + " is invalid: " + invalid.getDescription() + ".");
+            throw new InvalidSchemaException(
+                    "The pattern " + name() + " is invalid: " + invalid.getDescription() + ".");
         }
     }
 

@@ -80,7 +80,8 @@ final class Bounds {
         List<BigDecimal> given = new ArrayList<>();
         if (kind == ValueKind.INTEGER) given.add(BigDecimal.ONE);
         writer.valuesOf("multipleOf").forEach(value -> given.add(value.decimalValue()));
-        if (given.stream().noneMatch(step -> step.remainder(needed.decimalValue()).signum() == 0)) report("multipleOf");
+        if (given.stream()
+                .noneMatch(step -> step.remainder(needed.decimalValue()).signum() == 0)) report("multipleOf");
     }
 
     /** @param leastKnown a lower bound that follows from other keywords */

@@ -3,9 +3,9 @@ package akkord.protocol.schemas.json;
 import static akkord.protocol.schemas.Incompatibility.below;
 
 import akkord.protocol.schemas.Incompatibility;
+import akkord.protocol.schemas.json.Members.Side;
 import akkord.protocol.schemas.limits.JsonInput;
 import akkord.protocol.schemas.limits.Steps;
-import akkord.protocol.schemas.json.Members.Side;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -93,7 +93,9 @@ final class JsonCompatibility {
             else refused.add(kind.phrase());
         }
         if (!refused.isEmpty())
-            add(problems, problem(path, "the writer allows " + String.join(" or ", refused) + ", and the reader does not"));
+            add(
+                    problems,
+                    problem(path, "the writer allows " + String.join(" or ", refused) + ", and the reader does not"));
         return problems;
     }
 
@@ -128,9 +130,11 @@ final class JsonCompatibility {
             Stream<JsonNode> all = kind == ValueKind.NULL
                     ? Stream.of(NullNode.getInstance())
                     : Stream.of(BooleanNode.TRUE, BooleanNode.FALSE);
-            return listed(reader, all.filter(value -> writer.mayContain(value, steps)).toList(), path);
+            return listed(
+                    reader, all.filter(value -> writer.mayContain(value, steps)).toList(), path);
         }
-        if (!mayAccept(reader, kind)) return problem(path, "the writer allows " + kind.phrase() + ", and the reader does not");
+        if (!mayAccept(reader, kind))
+            return problem(path, "the writer allows " + kind.phrase() + ", and the reader does not");
         if (reader.values.containsKey("enum") || reader.values.containsKey("const"))
             return problem(path, "the reader allows only the values that it lists, and the writer allows others");
         if (isDynamic(reader)) return problem(path, "schemas with $dynamicRef or $recursiveRef cannot be compared");
@@ -154,11 +158,13 @@ final class JsonCompatibility {
                 .filter(branch -> mayAccept(branch, kind))
                 .toList();
         for (Subschema branch : branches)
-            if (isImplied(branch, writer)) return keyword.equals("oneOf") ? alone(branch, branches, writer, kind, path) : List.of();
+            if (isImplied(branch, writer))
+                return keyword.equals("oneOf") ? alone(branch, branches, writer, kind, path) : List.of();
         List<List<Incompatibility>> attempts = new ArrayList<>();
         for (Subschema branch : branches) {
             List<Incompatibility> problems = kind(branch, writer, kind, path);
-            if (problems.isEmpty()) return keyword.equals("oneOf") ? alone(branch, branches, writer, kind, path) : problems;
+            if (problems.isEmpty())
+                return keyword.equals("oneOf") ? alone(branch, branches, writer, kind, path) : problems;
             attempts.add(problems);
         }
         return attempts.stream().min(Comparator.comparingInt(List::size)).orElse(List.of());
@@ -170,7 +176,9 @@ final class JsonCompatibility {
         others.remove(chosen);
         return others.stream().allMatch(other -> excludes(other, writer, kind, DISCRIMINATOR_DEPTH))
                 ? List.of()
-                : problem(path, "a value of the writer may match several branches of the reader's oneOf; anyOf would allow that");
+                : problem(
+                        path,
+                        "a value of the writer may match several branches of the reader's oneOf; anyOf would allow that");
     }
 
     private List<Incompatibility> condition(Subschema reader, Values writer, ValueKind kind, String path) {
@@ -203,7 +211,8 @@ final class JsonCompatibility {
         Set<String> written = writer.propertyNames();
         Set<String> names = new LinkedHashSet<>(reader.map("properties").keySet());
         names.addAll(written);
-        for (String name : names) add(problems, property(reader, writer, name, written.contains(name), below(path, name)));
+        for (String name : names)
+            add(problems, property(reader, writer, name, written.contains(name), below(path, name)));
         add(problems, otherProperties(reader, writer, path));
         add(problems, dependencies(reader, writer, path));
         Subschema naming = reader.one("propertyNames");
@@ -218,13 +227,15 @@ final class JsonCompatibility {
         return problems;
     }
 
-    private List<Incompatibility> property(Subschema reader, Values writer, String name, boolean isWritten, String path) {
+    private List<Incompatibility> property(
+            Subschema reader, Values writer, String name, boolean isWritten, String path) {
         Values values = members.ofProperty(writer, name);
         List<Incompatibility> problems = new ArrayList<>();
         for (Subschema read : members.ofProperty(reader, name, Side.READER)) {
             List<Incompatibility> found = member(read, values, path);
             if (found.isEmpty()) continue;
-            if (read == Subschema.NOTHING) return problem(path, "the writer allows this property, and the reader does not");
+            if (read == Subschema.NOTHING)
+                return problem(path, "the writer allows this property, and the reader does not");
             if (!isWritten && values.all().isEmpty())
                 return problem(
                         path,
@@ -278,9 +289,12 @@ final class JsonCompatibility {
                     .forEach(given -> given.path(rule.getKey()).forEach(name -> present.add(name.asText())));
             for (JsonNode name : rule.getValue())
                 if (!present.contains(name.asText()))
-                    add(problems, problem(
-                            below(path, name.asText()),
-                            "the reader requires it together with " + rule.getKey() + ", and the writer does not"));
+                    add(
+                            problems,
+                            problem(
+                                    below(path, name.asText()),
+                                    "the reader requires it together with " + rule.getKey()
+                                            + ", and the writer does not"));
         }
         reader.map("dependentSchemas").forEach((name, read) -> {
             if (members.ofProperty(writer, name).kinds().isEmpty()) return;
@@ -304,10 +318,12 @@ final class JsonCompatibility {
                 .min()
                 .orElse(Double.POSITIVE_INFINITY);
         for (int i = 0; i <= prefix && i < itemsMax; i++)
-            add(problems, member(
-                    members.ofItem(reader, i, Side.READER),
-                    members.ofItem(writer, i),
-                    path + (i < prefix ? "[" + i + "]" : "[]")));
+            add(
+                    problems,
+                    member(
+                            members.ofItem(reader, i, Side.READER),
+                            members.ofItem(writer, i),
+                            path + (i < prefix ? "[" + i + "]" : "[]")));
         Subschema contained = reader.one("contains");
         if (contained != null && writer.all().stream().noneMatch(array -> containsAlike(reader, contained, array)))
             add(problems, problem(path, "the reader has a \"contains\" that the writer does not have"));
@@ -334,7 +350,8 @@ final class JsonCompatibility {
         Set<String> present = writer.required();
         present.addAll(other.required());
         return present.stream()
-                .anyMatch(name -> areDisjoint(members.ofProperty(other, name), members.ofProperty(writer, name), depth - 1));
+                .anyMatch(name ->
+                        areDisjoint(members.ofProperty(other, name), members.ofProperty(writer, name), depth - 1));
     }
 
     private boolean areDisjoint(Values one, Values other, int depth) {

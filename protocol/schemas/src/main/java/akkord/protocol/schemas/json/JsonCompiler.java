@@ -115,8 +115,8 @@ final class JsonCompiler {
         }
 
         @Override
-        public KeywordValidator newValidator(SchemaLocation location, JsonNode value, Schema parent, SchemaContext context)
-                throws Exception {
+        public KeywordValidator newValidator(
+                SchemaLocation location, JsonNode value, Schema parent, SchemaContext context) throws Exception {
             compiled.putIfAbsent(parent.getSchemaNode(), parent);
             try {
                 if (getValue().equals("uniqueItems")) return new UniqueItems(location, value, parent, context);

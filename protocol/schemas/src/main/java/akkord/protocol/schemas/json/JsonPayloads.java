@@ -94,10 +94,9 @@ final class JsonPayloads implements PayloadType {
     public List<Field> fields() {
         Map<String, List<Subschema>> properties = new LinkedHashMap<>();
         for (Subschema object : withBranches(List.of(root)))
-            object.map("properties")
-                    .forEach((name, schema) -> properties
-                            .computeIfAbsent(name, first -> new ArrayList<>())
-                            .add(schema));
+            object.map("properties").forEach((name, schema) -> properties
+                    .computeIfAbsent(name, first -> new ArrayList<>())
+                    .add(schema));
         List<Field> fields = new ArrayList<>();
         properties.forEach((name, schemas) -> fields.add(new Field(name, kindOf(withBranches(schemas)))));
         return fields;

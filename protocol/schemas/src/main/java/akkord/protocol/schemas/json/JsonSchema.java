@@ -65,7 +65,10 @@ public final class JsonSchema implements ParsedSchema {
         if (document.equals(other.document) && references.equals(other.references)) return List.of();
         Map<String, BoundedPattern> patterns = new HashMap<>();
         return JsonCompatibility.problems(
-                root, other.root, source -> patterns.computeIfAbsent(source, BoundedPattern::new), new Steps(limits, 0));
+                root,
+                other.root,
+                source -> patterns.computeIfAbsent(source, BoundedPattern::new),
+                new Steps(limits, 0));
     }
 
     @Override

@@ -50,14 +50,17 @@ final class Subschema {
     /** The subschemas that apply to the same value as this one. */
     List<Subschema> inPlace() {
         List<Subschema> all = new ArrayList<>(map("dependentSchemas").values());
-        for (String keyword : List.of("allOf", "anyOf", "oneOf", "not", "if", "then", "else")) all.addAll(list(keyword));
+        for (String keyword : List.of("allOf", "anyOf", "oneOf", "not", "if", "then", "else"))
+            all.addAll(list(keyword));
         return all;
     }
 
     /** Skips objects that only refer to another. */
     Subschema target() {
-        boolean onlyRefers =
-                values.isEmpty() && maps.isEmpty() && lists.size() == 1 && list("allOf").size() == 1;
+        boolean onlyRefers = values.isEmpty()
+                && maps.isEmpty()
+                && lists.size() == 1
+                && list("allOf").size() == 1;
         if (onlyRefers) return list("allOf").get(0).target();
         return this != NOTHING && values.isEmpty() && maps.isEmpty() && lists.isEmpty() ? ANYTHING : this;
     }

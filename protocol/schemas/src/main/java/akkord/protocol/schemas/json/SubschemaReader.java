@@ -62,10 +62,17 @@ final class SubschemaReader {
         JsonNode value = node.path(keyword);
         switch (keyword) {
             case "$ref" ->
-                append(schema, "allOf", ((RefValidator) validator).getSchemaRef().getSchema().getSchemaNode());
+                append(
+                        schema,
+                        "allOf",
+                        ((RefValidator) validator).getSchemaRef().getSchema().getSchemaNode());
             case "allOf", "anyOf", "oneOf", "prefixItems" -> value.forEach(each -> append(schema, keyword, each));
-            case "not", "contains", "propertyNames", "additionalProperties", "unevaluatedProperties", "unevaluatedItems" ->
-                append(schema, keyword, value);
+            case "not",
+                    "contains",
+                    "propertyNames",
+                    "additionalProperties",
+                    "unevaluatedProperties",
+                    "unevaluatedItems" -> append(schema, keyword, value);
             case "if" -> {
                 for (String part : List.of("if", "then", "else"))
                     if (node.has(part)) append(schema, part, node.get(part));
@@ -73,19 +80,35 @@ final class SubschemaReader {
             case "items" -> {
                 if (!value.isArray()) append(schema, "items", value);
                 else value.forEach(each -> append(schema, "prefixItems", each));
-                if (value.isArray() && node.has("additionalItems")) append(schema, "items", node.get("additionalItems"));
+                if (value.isArray() && node.has("additionalItems"))
+                    append(schema, "items", node.get("additionalItems"));
             }
             case "properties", "patternProperties", "dependentSchemas" ->
                 value.properties().forEach(member -> put(schema, keyword, member));
-            case "dependencies", "dependentRequired" -> value.properties().forEach(member -> dependency(schema, member));
+            case "dependencies", "dependentRequired" ->
+                value.properties().forEach(member -> dependency(schema, member));
             case "minimum" -> schema.values.put(isTrue(node, "exclusiveMinimum") ? "exclusiveMinimum" : keyword, value);
             case "maximum" -> schema.values.put(isTrue(node, "exclusiveMaximum") ? "exclusiveMaximum" : keyword, value);
             case "exclusiveMinimum", "exclusiveMaximum" -> {
                 if (value.isNumber()) schema.values.put(keyword, value);
             }
-            case "type", "enum", "const", "multipleOf", "minLength", "maxLength", "pattern", "minItems", "maxItems",
-                    "uniqueItems", "minContains", "maxContains", "required", "minProperties", "maxProperties",
-                    "$dynamicRef", "$recursiveRef" -> schema.values.put(keyword, value);
+            case "type",
+                    "enum",
+                    "const",
+                    "multipleOf",
+                    "minLength",
+                    "maxLength",
+                    "pattern",
+                    "minItems",
+                    "maxItems",
+                    "uniqueItems",
+                    "minContains",
+                    "maxContains",
+                    "required",
+                    "minProperties",
+                    "maxProperties",
+                    "$dynamicRef",
+                    "$recursiveRef" -> schema.values.put(keyword, value);
             default -> {}
         }
     }
@@ -99,7 +122,8 @@ final class SubschemaReader {
             put(schema, "dependentSchemas", member);
             return;
         }
-        JsonNode all = schema.values.computeIfAbsent("dependentRequired", first -> JsonNodeFactory.instance.objectNode());
+        JsonNode all =
+                schema.values.computeIfAbsent("dependentRequired", first -> JsonNodeFactory.instance.objectNode());
         member.getValue().forEach(((ObjectNode) all).withArrayProperty(member.getKey())::add);
     }
 

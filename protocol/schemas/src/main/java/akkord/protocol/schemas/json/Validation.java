@@ -79,9 +79,8 @@ final class Validation extends ExecutionContext {
 
     /** The deepest error says most, as it is in the branch of a union that came closest. */
     private static InvalidPayloadException describe(List<Error> errors) {
-        Error error = errors.stream()
-                .max(Comparator.comparingInt(Validation::depth))
-                .orElseThrow();
+        Error error =
+                errors.stream().max(Comparator.comparingInt(Validation::depth)).orElseThrow();
         String reason = error.getMessage();
         InvalidPayloadException fault = new InvalidPayloadException(
                 reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) + "..." : reason);

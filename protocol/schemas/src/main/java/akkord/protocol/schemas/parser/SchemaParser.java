@@ -39,9 +39,10 @@ public final class SchemaParser {
 
     private void checkSize(SchemaSource source) {
         if (source.references().size() > limits.referencesMax())
-            throw new InvalidSchemaException("The schema has " + source.references().size()
-                    + " direct and indirect references; "
-                    + SchemaLimits.limit("max-references", limits.referencesMax()) + ".");
+            throw new InvalidSchemaException(
+                    "The schema has " + source.references().size()
+                            + " direct and indirect references; "
+                            + SchemaLimits.limit("max-references", limits.referencesMax()) + ".");
         long bytes = bytesOf(source.text());
         for (String text : source.references().values()) bytes += bytesOf(text);
         if (bytes > limits.schemaBytesMax())

@@ -63,7 +63,8 @@ final class ProtoCompatibility {
         }
         for (OneofDescriptor oneof : pair.reader().getRealOneofs()) readersOneof(oneof, pair.writer());
         for (FieldDescriptor written : pair.writer().getFields())
-            if (written.getRealContainingOneof() != null && pair.reader().findFieldByNumber(written.getNumber()) == null)
+            if (written.getRealContainingOneof() != null
+                    && pair.reader().findFieldByNumber(written.getNumber()) == null)
                 report(
                         written.getFullName(),
                         "the reader lacks this field of the writer's oneof "

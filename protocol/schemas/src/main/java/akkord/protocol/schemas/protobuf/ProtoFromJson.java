@@ -112,12 +112,19 @@ final class ProtoFromJson {
         FieldDescriptor value = field.getMessageType().findFieldByNumber(2);
         for (Map.Entry<String, JsonNode> entry : json.properties()) {
             String name = entry.getKey();
-            boolean isFlag = key.getType() == FieldDescriptor.Type.BOOL && (name.equals("true") || name.equals("false"));
+            boolean isFlag =
+                    key.getType() == FieldDescriptor.Type.BOOL && (name.equals("true") || name.equals("false"));
             try {
                 message.addRepeatedField(
                         field,
                         DynamicMessage.newBuilder(field.getMessageType())
-                                .setField(key, value(key, isFlag ? BooleanNode.valueOf(name.equals("true")) : TextNode.valueOf(name)))
+                                .setField(
+                                        key,
+                                        value(
+                                                key,
+                                                isFlag
+                                                        ? BooleanNode.valueOf(name.equals("true"))
+                                                        : TextNode.valueOf(name)))
                                 .setField(value, value(value, entry.getValue()))
                                 .buildPartial());
             } catch (InvalidPayloadException wrong) {
@@ -176,7 +183,8 @@ final class ProtoFromJson {
             return ByteString.copyFrom(JsonScalars.base64(json.get(ProtoToJson.OPAQUE)));
         Descriptor type = context.messageAt(url);
         if (type == null)
-            throw new InvalidPayloadException(ProtoToJson.TYPE, "neither the schema nor its imports define this message");
+            throw new InvalidPayloadException(
+                    ProtoToJson.TYPE, "neither the schema nor its imports define this message");
         return message(type, JsonForm.of(type) == JsonForm.OBJECT ? json : json.path("value"))
                 .toByteString();
     }

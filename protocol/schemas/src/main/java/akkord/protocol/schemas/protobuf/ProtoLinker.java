@@ -39,7 +39,8 @@ final class ProtoLinker {
 
     private FileDescriptor link(String path, String source) {
         try {
-            // A descriptor goes through its text, so that both forms give the same file and the stored text is known to parse.
+            // A descriptor goes through its text, so that both forms give the same file and the stored text is known to
+            // parse.
             String text = BASE64.matcher(source.strip()).matches()
                     ? ProtoPrinter.print(build(path, descriptor(source.strip())))
                     : source;
@@ -50,9 +51,8 @@ final class ProtoLinker {
             throw explained;
         } catch (DescriptorValidationException | RuntimeException invalid) {
             // Both libraries report some faults as unchecked exceptions of the JDK.
-            throw new InvalidSchemaException(
-                    (path.equals(OWN_PATH) ? "The Protobuf schema" : "The reference " + path) + " is invalid: "
-                            + String.valueOf(invalid.getMessage()).replace(" in :", " in line "));
+            throw new InvalidSchemaException((path.equals(OWN_PATH) ? "The Protobuf schema" : "The reference " + path)
+                    + " is invalid: " + String.valueOf(invalid.getMessage()).replace(" in :", " in line "));
         }
     }
 
@@ -65,8 +65,8 @@ final class ProtoLinker {
                     + " in base64: " + wrong.getMessage());
         }
         if (!List.of("", "proto2", "proto3").contains(file.getSyntax()))
-            throw new InvalidSchemaException(
-                    "The Protobuf schema has the syntax \"" + file.getSyntax() + "\"; proto2 and proto3 are supported.");
+            throw new InvalidSchemaException("The Protobuf schema has the syntax \"" + file.getSyntax()
+                    + "\"; proto2 and proto3 are supported.");
         return file;
     }
 

@@ -133,7 +133,8 @@ final class ProtoOptions {
                 .map(part -> part.getIsExtension() ? "(" + part.getNamePart() + ")" : part.getNamePart())
                 .collect(Collectors.joining("."));
         if (option.hasAggregateValue()) return name + " = {" + option.getAggregateValue() + "}";
-        if (option.hasStringValue()) return name + " = " + quoted(option.getStringValue().toStringUtf8());
+        if (option.hasStringValue())
+            return name + " = " + quoted(option.getStringValue().toStringUtf8());
         if (option.hasPositiveIntValue()) return name + " = " + Long.toUnsignedString(option.getPositiveIntValue());
         if (option.hasNegativeIntValue()) return name + " = " + option.getNegativeIntValue();
         if (option.hasDoubleValue()) return name + " = " + option.getDoubleValue();

@@ -42,7 +42,8 @@ final class ProtoPayloads implements PayloadType {
     @Override
     public List<Field> fields() {
         return message.getFields().stream()
-                .map(field -> field.isRepeated() ? new Field(field.getName(), Kind.JSON) : field(field.getName(), field))
+                .map(field ->
+                        field.isRepeated() ? new Field(field.getName(), Kind.JSON) : field(field.getName(), field))
                 .toList();
     }
 

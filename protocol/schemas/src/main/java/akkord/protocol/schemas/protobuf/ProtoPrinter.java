@@ -84,7 +84,9 @@ final class ProtoPrinter {
         for (DescriptorProto.ExtensionRange range : proto.getExtensionRangeList())
             line("extensions " + range(range.getStart(), range.getEnd() - 1) + ";");
         Set<Descriptor> inline = new HashSet<>();
-        message.getFields().stream().filter(ProtoPrinter::isInline).forEach(field -> inline.add(field.getMessageType()));
+        message.getFields().stream()
+                .filter(ProtoPrinter::isInline)
+                .forEach(field -> inline.add(field.getMessageType()));
         Deque<Descriptor> nested = new ArrayDeque<>(message.getNestedTypes());
         nested.removeAll(inline);
         Set<OneofDescriptor> printed = new HashSet<>();
@@ -196,7 +198,8 @@ final class ProtoPrinter {
 
     private List<String> optionsOf(Message all) {
         // Protobuf's own options are already in the order of their numbers. The sort is stable.
-        return ordered(options.print(all), option -> option.startsWith("(") ? option.substring(0, option.indexOf('=')) : "");
+        return ordered(
+                options.print(all), option -> option.startsWith("(") ? option.substring(0, option.indexOf('=')) : "");
     }
 
     private void optionLines(Message all) {

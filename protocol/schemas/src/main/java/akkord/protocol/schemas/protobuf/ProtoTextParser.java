@@ -224,7 +224,8 @@ final class ProtoTextParser {
         DescriptorProto.Builder entry = DescriptorProto.newBuilder()
                 .setName(jsonName("_" + map.getName()) + "Entry")
                 .addField(typed("key", 1, type.substring("map<".length(), comma)))
-                .addField(typed("value", 2, type.substring(comma + 1, type.length() - 1).strip()));
+                .addField(typed(
+                        "value", 2, type.substring(comma + 1, type.length() - 1).strip()));
         entry.getOptionsBuilder().setMapEntry(true);
         return entry.build();
     }

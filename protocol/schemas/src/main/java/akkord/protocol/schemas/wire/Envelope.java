@@ -1,9 +1,9 @@
 package akkord.protocol.schemas.wire;
 
+import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schemas.InvalidPayloadException;
 import akkord.protocol.schemas.ParsedSchema;
 import akkord.protocol.schemas.PayloadType;
-import akkord.protocol.schema.SchemaType;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -53,7 +53,8 @@ public final class Envelope {
     /** The key or value for a payload, with the schema's id in front. */
     public static byte[] wrap(int schemaId, PayloadType type, byte[] payload) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(payload.length + 8);
-        out.writeBytes(ByteBuffer.allocate(ID_BYTES).put((byte) 0).putInt(schemaId).array());
+        out.writeBytes(
+                ByteBuffer.allocate(ID_BYTES).put((byte) 0).putInt(schemaId).array());
         List<Integer> indexes = type.messageIndexes();
         if (indexes.equals(FIRST_MESSAGE)) out.write(0);
         else if (!indexes.isEmpty()) {

@@ -1,7 +1,5 @@
 package akkord.protocol.services.common;
 
-import akkord.protocol.schema.SchemaError;
-import akkord.protocol.schema.SchemaException;
 import akka.grpc.GrpcServiceException;
 import akka.grpc.Trailers;
 import akka.grpc.internal.MissingParameterException;
@@ -9,6 +7,8 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Failure;
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SchemaException;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.StatusException;

@@ -1,8 +1,5 @@
 package akkord.protocol.services.node;
 
-import akkord.protocol.services.registry.RegistryContext;
-import akkord.protocol.grpc.v1.Schemas;
-import akkord.protocol.services.registry.SchemasService;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -22,6 +19,7 @@ import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryClient;
+import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
@@ -68,6 +66,8 @@ import akkord.protocol.services.produce.ProducerService;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.registry.RegistryContext;
+import akkord.protocol.services.registry.SchemasService;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.security.SecurityService;
 import akkord.protocol.services.topic.TopicContext;

@@ -1,14 +1,15 @@
 package akkord.protocol.services.registry;
 
-import java.util.Comparator;
-import java.util.List;
-import akkord.protocol.schemas.ParsedSchema;
 import akkord.protocol.schema.SchemaContent;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.schema.SchemaReference;
 import akkord.protocol.schema.SchemaType;
+import akkord.protocol.schemas.ParsedSchema;
+import java.util.Comparator;
+import java.util.List;
 import java.util.UUID;
+
 /** A valid schema from a request, with the references that it had at that moment. */
 record Candidate(SchemaType type, ParsedSchema parsed, List<SchemaReference> references) {
 

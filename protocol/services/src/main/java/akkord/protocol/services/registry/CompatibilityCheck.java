@@ -1,16 +1,17 @@
 package akkord.protocol.services.registry;
 
-import java.util.ArrayList;
 import akkord.protocol.schema.CompatibilityLevel;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import akkord.protocol.schemas.Incompatibility;
-import java.util.List;
-import com.google.common.collect.Lists;
-import akkord.protocol.schemas.ParsedSchema;
-import java.util.Set;
 import akkord.protocol.schema.SubjectVersion;
 import akkord.protocol.schema.VersionFilter;
+import akkord.protocol.schemas.Incompatibility;
+import akkord.protocol.schemas.ParsedSchema;
+import com.google.common.collect.Lists;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
 /** Compares one new schema with versions of a subject. It remembers the comparisons that passed, because a registration may repeat. */
 final class CompatibilityCheck {
 

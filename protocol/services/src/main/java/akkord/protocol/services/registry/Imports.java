@@ -1,24 +1,25 @@
 package akkord.protocol.services.registry;
 
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import akkord.protocol.services.common.GrpcStatuses;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akkord.protocol.grpc.v1.ImportSchemasRequest;
-import java.util.List;
-import com.google.common.collect.Lists;
+import akkord.protocol.grpc.v1.SchemaVersion;
 import akkord.protocol.schema.RetiredId;
 import akkord.protocol.schema.SchemaContent;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.schema.SchemaReply;
 import akkord.protocol.schema.SchemaRequest;
-import akkord.protocol.grpc.v1.SchemaVersion;
 import akkord.protocol.schema.SubjectConfig;
 import akkord.protocol.schema.SubjectNames;
 import akkord.protocol.schema.SubjectVersion;
 import akkord.protocol.schema.VersionEntry;
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import akkord.protocol.services.common.GrpcStatuses;
+import com.google.common.collect.Lists;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** One call of {@code ImportSchemas}: parses its versions in order, and sends them to the registry in parts that fit a message. */
 final class Imports {
@@ -65,10 +66,12 @@ final class Imports {
     /** A reference may name a version of the unsent part, and is resolved in the registry. */
     private CompletableFuture<Void> add(SchemaVersion in) {
         SubjectVersion version = new SubjectVersion(
-                SubjectNames.checked(in.getSubject()), RegistryMessages.number(in.getVersion()), in.getId(), in.getDeleted());
-        boolean needsPart = in.getSchema().getReferencesList().stream()
-                .anyMatch(reference ->
-                        part.stream().anyMatch(entry -> entry.version().subject().equals(reference.getSubject())));
+                SubjectNames.checked(in.getSubject()),
+                RegistryMessages.number(in.getVersion()),
+                in.getId(),
+                in.getDeleted());
+        boolean needsPart = in.getSchema().getReferencesList().stream().anyMatch(reference -> part.stream()
+                .anyMatch(entry -> entry.version().subject().equals(reference.getSubject())));
         return (needsPart ? flush() : CompletableFuture.<Void>completedFuture(null))
                 .thenCompose(flushed -> content(in))
                 .thenCompose(content -> append(new VersionEntry(version, content)));
@@ -85,7 +88,8 @@ final class Imports {
                         throw new CompletionException(GrpcStatuses.cause(failure));
                     throw new SchemaException(
                             refused.error(),
-                            "version " + in.getVersion() + " of subject \"" + in.getSubject() + "\": " + refused.getMessage());
+                            "version " + in.getVersion() + " of subject \"" + in.getSubject() + "\": "
+                                    + refused.getMessage());
                 });
     }
 
@@ -100,8 +104,10 @@ final class Imports {
     private CompletableFuture<Void> flush() {
         if (part.isEmpty()) return completedFuture(null);
         List<VersionEntry> versions = List.copyOf(part);
-        List<String> subjects =
-                versions.stream().map(entry -> entry.version().subject()).distinct().toList();
+        List<String> subjects = versions.stream()
+                .map(entry -> entry.version().subject())
+                .distinct()
+                .toList();
         part.clear();
         partBytes = 0;
         CompletableFuture<SchemaReply.Imported> sent =

@@ -1,12 +1,13 @@
 package akkord.protocol.services.registry;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+
 /**
  * Runs the requests that parse a schema: those of one subject in order, and only a few at a time. That bounds the memory of parsed
  * schemas, and keeps the registrations at one node from invalidating each other's compatibility checks. Thread-safe.
@@ -47,6 +48,7 @@ final class Lanes {
     }
 
     private static SchemaException busy() {
-        return new SchemaException(SchemaError.UNAVAILABLE, "too many schemas wait to be checked at this node; try again");
+        return new SchemaException(
+                SchemaError.UNAVAILABLE, "too many schemas wait to be checked at this node; try again");
     }
 }

@@ -1,29 +1,29 @@
 package akkord.protocol.services.registry;
 
+import akkord.protocol.grpc.v1.SchemaDefinition;
+import akkord.protocol.grpc.v1.SchemaImport;
+import akkord.protocol.schema.ResolvedSchema;
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SchemaException;
+import akkord.protocol.schema.SchemaReference;
+import akkord.protocol.schema.SchemaRequest;
+import akkord.protocol.schema.SchemaType;
+import akkord.protocol.schema.SubjectNames;
+import akkord.protocol.schema.SubjectVersion;
+import akkord.protocol.schemas.InvalidSchemaException;
+import akkord.protocol.schemas.ParsedSchema;
+import akkord.protocol.schemas.SchemaLimits;
+import akkord.protocol.schemas.SchemaSource;
+import akkord.protocol.schemas.parser.SchemaParser;
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.concurrent.CompletableFuture;
 import java.util.HashSet;
-import akkord.protocol.schemas.InvalidSchemaException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import akkord.protocol.schemas.ParsedSchema;
 import java.util.Queue;
-import akkord.protocol.schema.ResolvedSchema;
-import akkord.protocol.grpc.v1.SchemaDefinition;
-import akkord.protocol.schema.SchemaError;
-import akkord.protocol.schema.SchemaException;
-import akkord.protocol.grpc.v1.SchemaImport;
-import akkord.protocol.schemas.SchemaLimits;
-import akkord.protocol.schema.SchemaReference;
-import akkord.protocol.schema.SchemaRequest;
-import akkord.protocol.schemas.SchemaSource;
-import akkord.protocol.schema.SchemaType;
 import java.util.Set;
-import akkord.protocol.schema.SubjectNames;
-import akkord.protocol.schema.SubjectVersion;
-import akkord.protocol.schemas.parser.SchemaParser;
+import java.util.concurrent.CompletableFuture;
 
 /** Parses schemas with their references, which come from the registry and from nowhere else. */
 final class Parsing {
@@ -72,7 +72,8 @@ final class Parsing {
     private void checkReferences(List<SchemaImport> references) {
         int max = context.limits().get().referencesMax();
         if (references.size() > max)
-            throw invalid("the schema has " + references.size() + " references; " + SchemaLimits.limit("max-references", max));
+            throw invalid("the schema has " + references.size() + " references; "
+                    + SchemaLimits.limit("max-references", max));
         Set<String> names = new HashSet<>();
         for (SchemaImport reference : references) {
             String name = reference.getName();
@@ -106,7 +107,8 @@ final class Parsing {
                         })
                 .thenCompose(found -> {
                     if (found.schema().type() != type)
-                        throw invalid(described + " has the type " + found.schema().type() + ", not " + type);
+                        throw invalid(
+                                described + " has the type " + found.schema().type() + ", not " + type);
                     SubjectVersion version = found.version();
                     SchemaReference reference =
                             new SchemaReference(wanted.getName(), version.subject(), version.version(), version.id());
@@ -131,8 +133,7 @@ final class Parsing {
 
     private ParsedSchema parse(SchemaType type, String text, Map<String, String> references) {
         try {
-            return new SchemaParser(context.limits().get())
-                    .parse(new SchemaSource(akkord.protocol.schemas.SchemaType.valueOf(type.name()), text, references));
+            return new SchemaParser(context.limits().get()).parse(new SchemaSource(type, text, references));
         } catch (InvalidSchemaException wrong) {
             throw invalid(String.valueOf(wrong.getMessage()));
         }

@@ -1,14 +1,15 @@
 package akkord.protocol.services.registry;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.EnumSet;
-import java.util.function.Function;
-import akkord.protocol.services.common.GrpcStatuses;
-import java.util.Optional;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
+import akkord.protocol.services.common.GrpcStatuses;
+import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
 /** Handles the registry's refusals inside a chain of futures. */
 final class Refusals {
 

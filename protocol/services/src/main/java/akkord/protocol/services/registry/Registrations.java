@@ -1,29 +1,29 @@
 package akkord.protocol.services.registry;
 
-import java.util.function.BiFunction;
-import akkord.protocol.schema.CheckBasis;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akkord.protocol.grpc.v1.CheckSchemaRequest;
 import akkord.protocol.grpc.v1.CheckSchemaResponse;
-import akkord.protocol.schema.CompatibilityLevel;
-import java.util.concurrent.CompletableFuture;
-import akkord.protocol.schema.EffectiveConfig;
 import akkord.protocol.grpc.v1.FindSchemaRequest;
-import java.util.List;
-import java.util.Optional;
 import akkord.protocol.grpc.v1.RegisterSchemaRequest;
 import akkord.protocol.grpc.v1.SchemaDefinition;
+import akkord.protocol.schema.CheckBasis;
+import akkord.protocol.schema.CompatibilityLevel;
+import akkord.protocol.schema.EffectiveConfig;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.schema.SchemaRegistry;
-import akkord.protocol.schema.SchemaRequest;
-import akkord.protocol.schema.SubjectNames;
-import akkord.protocol.schema.SubjectVersion;
-import java.util.UUID;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import akkord.protocol.schema.SchemaReply.NeedsCheck;
 import akkord.protocol.schema.SchemaReply.Version;
+import akkord.protocol.schema.SchemaRequest;
 import akkord.protocol.schema.SchemaRequest.Register;
+import akkord.protocol.schema.SubjectNames;
+import akkord.protocol.schema.SubjectVersion;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /**
  * The requests that bring a schema: register, find and check. A registration is optimistic: the registry names the state of the
@@ -46,21 +46,29 @@ final class Registrations {
     /** Invalidates the caches also if the version existed: it may stem from a request that has not done so yet. */
     CompletableFuture<Version> register(RegisterSchemaRequest in) {
         String subject = SubjectNames.checked(in.getSubject());
-        if (in.getId() < 0) throw new SchemaException(SchemaError.ID_CONFLICT, "an id must be positive, not " + in.getId());
+        if (in.getId() < 0)
+            throw new SchemaException(SchemaError.ID_CONFLICT, "an id must be positive, not " + in.getId());
         if (in.getVersion() != 0) RegistryMessages.number(in.getVersion());
-        return withCandidate(subject, in.getSchema(), false, (candidate, config) -> register(in, candidate, in.getNormalize() || config.normalize()))
-                .thenCompose(version -> registry.invalidate(List.of(subject), List.of()).thenApply(done -> version));
+        return withCandidate(
+                        subject,
+                        in.getSchema(),
+                        false,
+                        (candidate, config) -> register(in, candidate, in.getNormalize() || config.normalize()))
+                .thenCompose(version ->
+                        registry.invalidate(List.of(subject), List.of()).thenApply(done -> version));
     }
 
     private CompletableFuture<Version> register(RegisterSchemaRequest in, Candidate candidate, boolean normalize) {
-        Register request = new Register(in.getSubject(), candidate.content(normalize), in.getId(), in.getVersion(), null);
+        Register request =
+                new Register(in.getSubject(), candidate.content(normalize), in.getId(), in.getVersion(), null);
         CompatibilityCheck check = new CompatibilityCheck(context, parsing, candidate.parsed());
         long deadlineNanos = System.nanoTime() + context.timeout().toNanos();
         List<UUID> forms = candidate.fingerprints(normalize);
         if (forms.size() == 1 || in.getId() != 0 || in.getVersion() != 0) return submit(request, check, deadlineNanos);
         // the subject may have the schema from before normalization was asked for
         return Refusals.ifFound(registry.ask(new SchemaRequest.Find(in.getSubject(), forms, false)))
-                .thenCompose(found -> found.isPresent() ? completedFuture(found.get()) : submit(request, check, deadlineNanos));
+                .thenCompose(found ->
+                        found.isPresent() ? completedFuture(found.get()) : submit(request, check, deadlineNanos));
     }
 
     private CompletableFuture<Version> submit(Register request, CompatibilityCheck check, long deadlineNanos) {
@@ -75,8 +83,8 @@ final class Registrations {
                 if (!problems.isEmpty())
                     throw new SchemaException(
                             SchemaError.INCOMPATIBLE,
-                            "the schema is incompatible with subject \"" + request.subject() + "\" at level " + basis.level()
-                                    + ": " + String.join("; ", problems));
+                            "the schema is incompatible with subject \"" + request.subject() + "\" at level "
+                                    + basis.level() + ": " + String.join("; ", problems));
                 return submit(
                         new Register(request.subject(), request.schema(), request.id(), request.version(), basis),
                         check,
@@ -92,7 +100,9 @@ final class Registrations {
                 in.getSchema(),
                 true,
                 (candidate, config) -> registry.ask(new SchemaRequest.Find(
-                        subject, candidate.fingerprints(in.getNormalize() || config.normalize()), in.getIncludeDeleted())));
+                        subject,
+                        candidate.fingerprints(in.getNormalize() || config.normalize()),
+                        in.getIncludeDeleted())));
     }
 
     /** Any schema is compatible with a subject that has no version. */

@@ -1,11 +1,11 @@
 package akkord.protocol.services.registry;
 
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import akkord.protocol.schemas.SchemaLimits;
 import akkord.protocol.schema.SchemaRegistry;
+import akkord.protocol.schemas.SchemaLimits;
 import com.google.common.base.Suppliers;
 import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**

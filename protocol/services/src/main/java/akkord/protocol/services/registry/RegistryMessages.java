@@ -1,34 +1,36 @@
 package akkord.protocol.services.registry;
 
-import java.util.Arrays;
-import java.util.stream.Collectors;
-import akkord.protocol.schema.CompatibilityLevel;
-import akkord.protocol.schema.Deleted;
 import akkord.protocol.grpc.v1.DeletedSchemas;
-import akkord.protocol.schema.EffectiveConfig;
 import akkord.protocol.grpc.v1.ExportSchemasResponse;
 import akkord.protocol.grpc.v1.GetSchemaSettingsResponse;
-import java.util.List;
 import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
 import akkord.protocol.grpc.v1.ListSubjectsResponse;
-import java.util.regex.Pattern;
+import akkord.protocol.grpc.v1.SchemaDefinition;
+import akkord.protocol.grpc.v1.SchemaSettings;
+import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.protocol.schema.CompatibilityLevel;
+import akkord.protocol.schema.Deleted;
+import akkord.protocol.schema.EffectiveConfig;
 import akkord.protocol.schema.RegistryMode;
 import akkord.protocol.schema.RetiredId;
 import akkord.protocol.schema.SchemaContent;
-import akkord.protocol.grpc.v1.SchemaDefinition;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.schema.SchemaReference;
 import akkord.protocol.schema.SchemaReply;
-import akkord.protocol.grpc.v1.SchemaSettings;
 import akkord.protocol.schema.SchemaType;
-import akkord.protocol.grpc.v1.SchemaVersion;
 import akkord.protocol.schema.SubjectConfig;
 import akkord.protocol.schema.SubjectNames;
 import akkord.protocol.schema.SubjectVersion;
-import java.util.UUID;
 import akkord.protocol.schema.VersionEntry;
 import akkord.protocol.schema.VersionFilter;
+import com.google.common.base.Ascii;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
 /** Converts between the messages of schemas.proto and the registry's values. Throws a {@link SchemaException} for invalid input. */
 final class RegistryMessages {
 
@@ -38,12 +40,15 @@ final class RegistryMessages {
     private RegistryMessages() {}
 
     static SchemaType type(String name) {
-        return name.isEmpty() ? SchemaType.AVRO : constant(SchemaType.values(), name, "schema type", SchemaError.INVALID_SCHEMA);
+        return name.isEmpty()
+                ? SchemaType.AVRO
+                : constant(SchemaType.values(), name, "schema type", SchemaError.INVALID_SCHEMA);
     }
 
     static int number(int version) {
         if (version > 0) return version;
-        throw new SchemaException(SchemaError.INVALID_VERSION, "versions are numbered from 1, so there is no version " + version);
+        throw new SchemaException(
+                SchemaError.INVALID_VERSION, "versions are numbered from 1, so there is no version " + version);
     }
 
     static int numberOrLatest(int version) {
@@ -80,7 +85,11 @@ final class RegistryMessages {
         return new SubjectConfig(
                 subjectOrRegistry(subject),
                 in.hasCompatibility()
-                        ? constant(CompatibilityLevel.values(), in.getCompatibility(), "compatibility level", SchemaError.INVALID_COMPATIBILITY)
+                        ? constant(
+                                CompatibilityLevel.values(),
+                                in.getCompatibility(),
+                                "compatibility level",
+                                SchemaError.INVALID_COMPATIBILITY)
                         : null,
                 in.hasNormalize() ? Boolean.valueOf(in.getNormalize()) : null,
                 in.hasMode() ? constant(RegistryMode.values(), in.getMode(), "mode", SchemaError.INVALID_MODE) : null);
@@ -100,7 +109,8 @@ final class RegistryMessages {
 
     static SchemaSettings settings(SubjectConfig config) {
         SchemaSettings.Builder settings = SchemaSettings.newBuilder();
-        if (config.compatibility() != null) settings.setCompatibility(config.compatibility().name());
+        if (config.compatibility() != null)
+            settings.setCompatibility(config.compatibility().name());
         if (config.normalize() != null) settings.setNormalize(config.normalize());
         if (config.mode() != null) settings.setMode(config.mode().name());
         return settings.build();
@@ -110,7 +120,8 @@ final class RegistryMessages {
         EffectiveConfig effective = config.effective();
         return GetSchemaSettingsResponse.newBuilder()
                 .setOwn(settings(config.own()))
-                .setEffective(settings(new SubjectConfig("", effective.compatibility(), effective.normalize(), effective.mode())))
+                .setEffective(settings(
+                        new SubjectConfig("", effective.compatibility(), effective.normalize(), effective.mode())))
                 .build();
     }
 
@@ -159,11 +170,14 @@ final class RegistryMessages {
     }
 
     static ExportSchemasResponse exported(SchemaReply.Remainder page) {
-        ExportSchemasResponse.Builder response = ExportSchemasResponse.newBuilder().setNextId(page.nextId());
+        ExportSchemasResponse.Builder response =
+                ExportSchemasResponse.newBuilder().setNextId(page.nextId());
         for (SubjectConfig config : page.configs())
             response.addSettingsBuilder().setSubject(config.subject()).setSettings(settings(config));
         for (RetiredId id : page.retired())
-            response.addRetiredBuilder().setId(id.id()).setFingerprint(id.fingerprint().toString());
+            response.addRetiredBuilder()
+                    .setId(id.id())
+                    .setFingerprint(id.fingerprint().toString());
         return response.build();
     }
 }

@@ -1,12 +1,14 @@
 package akkord.protocol.services.registry;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.CheckSchemaRequest;
 import akkord.protocol.grpc.v1.CheckSchemaResponse;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteSchemaResponse;
-import akkord.protocol.schema.Deleted;
 import akkord.protocol.grpc.v1.ExportSchemasRequest;
 import akkord.protocol.grpc.v1.ExportSchemasResponse;
 import akkord.protocol.grpc.v1.FindSchemaRequest;
@@ -15,40 +17,25 @@ import akkord.protocol.grpc.v1.GetSchemaResponse;
 import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
 import akkord.protocol.grpc.v1.GetSchemaSettingsResponse;
 import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
-import akkord.protocol.memory.HeldUntilPulled;
 import akkord.protocol.grpc.v1.ImportSchemasRequest;
 import akkord.protocol.grpc.v1.ImportSchemasResponse;
-import java.util.List;
 import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
 import akkord.protocol.grpc.v1.ListSchemaReferrersResponse;
 import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
 import akkord.protocol.grpc.v1.ListSchemaVersionsResponse;
 import akkord.protocol.grpc.v1.ListSubjectsRequest;
 import akkord.protocol.grpc.v1.ListSubjectsResponse;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import akkord.protocol.grpc.v1.RegisterSchemaRequest;
-import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.grpc.v1.SchemaDefinition;
+import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
+import akkord.protocol.memory.HeldUntilPulled;
+import akkord.protocol.schema.Deleted;
+import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.schema.SchemaReply;
 import akkord.protocol.schema.SchemaRequest;
-import akkord.protocol.schema.SchemaType;
-import akkord.protocol.grpc.v1.SchemaVersion;
-import akkord.protocol.grpc.v1.Schemas;
-import akkord.protocol.schema.SubjectConfig;
-import akkord.protocol.schema.SubjectNames;
-import akkord.protocol.schema.SubjectVersion;
-import java.util.UUID;
-import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
-import akkord.protocol.schema.VersionEntry;
-import akkord.protocol.schema.VersionFilter;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import akka.NotUsed;
-import akka.japi.Pair;
-import akka.stream.javadsl.Source;
 import akkord.protocol.schema.SchemaRequest.Delete;
 import akkord.protocol.schema.SchemaRequest.ExportRemainder;
 import akkord.protocol.schema.SchemaRequest.ExportVersions;
@@ -58,7 +45,20 @@ import akkord.protocol.schema.SchemaRequest.ListReferrers;
 import akkord.protocol.schema.SchemaRequest.ListSubjects;
 import akkord.protocol.schema.SchemaRequest.ListVersions;
 import akkord.protocol.schema.SchemaRequest.UpdateConfig;
+import akkord.protocol.schema.SchemaType;
+import akkord.protocol.schema.SubjectConfig;
+import akkord.protocol.schema.SubjectNames;
+import akkord.protocol.schema.SubjectVersion;
+import akkord.protocol.schema.VersionEntry;
+import akkord.protocol.schema.VersionFilter;
 import com.google.protobuf.Message;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** The service {@code Schemas}. Only {@link #get} is answered from the node's cache; the other methods ask the registry. */
 public final class SchemasService implements Schemas {
@@ -123,7 +123,9 @@ public final class SchemasService implements Schemas {
         UUID guid = in.hasGuid() ? RegistryMessages.guid(in.getGuid()) : null;
         SchemaRequest.For<SchemaReply.Schema> request =
                 guid != null ? new SchemaRequest.GetByGuid(guid) : new SchemaRequest.GetById(in.getId());
-        return (guid != null ? registry.lookup().byGuid(guid) : registry.lookup().byId(in.getId()))
+        return (guid != null
+                        ? registry.lookup().byGuid(guid)
+                        : registry.lookup().byId(in.getId()))
                 .thenCompose(cached -> cached.isPresent()
                         ? completedFuture(cached.get())
                         : registry.ask(request).thenCompose(found -> parsing.registered(found.id())));
@@ -138,7 +140,8 @@ public final class SchemasService implements Schemas {
                 .thenCompose(version -> described(version, in.getFormat(), in.getWithReferences()));
     }
 
-    private CompletableFuture<SchemaVersion> described(SchemaReply.Version found, String format, boolean withReferences) {
+    private CompletableFuture<SchemaVersion> described(
+            SchemaReply.Version found, String format, boolean withReferences) {
         SchemaVersion plain = RegistryMessages.version(new VersionEntry(found.version(), found.schema()));
         if (!withReferences && !isSerialized(found.schema().type(), format)) return completedFuture(plain);
         return parsing.registered(found.version().id())
@@ -146,7 +149,8 @@ public final class SchemasService implements Schemas {
                 .thenApply(definition -> plain.toBuilder().setSchema(definition).build());
     }
 
-    private CompletableFuture<SchemaDefinition> definition(ResolvedSchema schema, String format, boolean withReferences) {
+    private CompletableFuture<SchemaDefinition> definition(
+            ResolvedSchema schema, String format, boolean withReferences) {
         CompletableFuture<String> text = isSerialized(schema.type(), format)
                 ? CompletableFuture.supplyAsync(() -> parsing.parsed(schema).serialized(), context.executor())
                 : completedFuture(schema.text());
@@ -166,7 +170,10 @@ public final class SchemasService implements Schemas {
         return held(this.<SchemaReply.Subjects, ListSubjects>pages(
                         new ListSubjects(prefix, deleted, ""),
                         (request, page) -> page.more()
-                                ? new ListSubjects(prefix, deleted, last(page.subjects()).latest().subject())
+                                ? new ListSubjects(
+                                        prefix,
+                                        deleted,
+                                        last(page.subjects()).latest().subject())
                                 : null)
                 .map(RegistryMessages::subjects));
     }
@@ -177,7 +184,10 @@ public final class SchemasService implements Schemas {
         return held(this.<SchemaReply.Versions, ListVersions>pages(
                         new ListVersions(filter, in.getWithSchemas(), null),
                         (request, page) -> page.more()
-                                ? new ListVersions(filter, in.getWithSchemas(), last(page.versions()).version())
+                                ? new ListVersions(
+                                        filter,
+                                        in.getWithSchemas(),
+                                        last(page.versions()).version())
                                 : null)
                 .map(page -> ListSchemaVersionsResponse.newBuilder()
                         .addAllVersions(RegistryMessages.versions(page.versions()))
@@ -187,7 +197,8 @@ public final class SchemasService implements Schemas {
     @Override
     public CompletionStage<ListSchemaReferrersResponse> listReferrers(ListSchemaReferrersRequest in) {
         return referrers(
-                new ListReferrers(SubjectNames.checked(in.getSubject()), RegistryMessages.numberOrLatest(in.getVersion()), -1),
+                new ListReferrers(
+                        SubjectNames.checked(in.getSubject()), RegistryMessages.numberOrLatest(in.getVersion()), -1),
                 ListSchemaReferrersResponse.newBuilder());
     }
 
@@ -209,8 +220,8 @@ public final class SchemasService implements Schemas {
         int wanted = isWhole ? SubjectVersion.LATEST : RegistryMessages.numberOrLatest(in.getVersion());
         boolean includeDeleted = in.getPermanent() || in.getVersion() != SubjectVersion.LATEST;
         return registry.ask(new GetVersion(subject, wanted, includeDeleted))
-                .thenCompose(found -> registry.ask(
-                        new Delete(subject, isWhole ? Delete.ALL : found.version().version(), in.getPermanent())))
+                .thenCompose(found -> registry.ask(new Delete(
+                        subject, isWhole ? Delete.ALL : found.version().version(), in.getPermanent())))
                 .thenCompose(deleted -> registry.invalidate(List.of(subject), deleted.retiredIds())
                         .thenApply(done -> DeleteSchemaResponse.newBuilder()
                                 .addAllVersions(deleted.versions())
@@ -228,7 +239,8 @@ public final class SchemasService implements Schemas {
     public CompletionStage<GetSchemaSettingsResponse> updateSettings(UpdateSchemaSettingsRequest in) {
         SubjectConfig set = RegistryMessages.config(in.getSubject(), in.getSet());
         return registry.ask(new GetConfig(set.subject()))
-                .thenCompose(present -> registry.ask(new UpdateConfig(set, in.getClearConfig(), in.getClearMode(), in.getForce())))
+                .thenCompose(present ->
+                        registry.ask(new UpdateConfig(set, in.getClearConfig(), in.getClearMode(), in.getForce())))
                 .thenApply(RegistryMessages::settings);
     }
 
@@ -237,7 +249,8 @@ public final class SchemasService implements Schemas {
     public Source<ExportSchemasResponse, NotUsed> export(ExportSchemasRequest in) {
         Source<ExportSchemasResponse, NotUsed> versions = this.<SchemaReply.Exported, ExportVersions>pages(
                         new ExportVersions(0, Long.MAX_VALUE),
-                        (request, page) -> page.next() < page.until() ? new ExportVersions(page.next(), page.until()) : null)
+                        (request, page) ->
+                                page.next() < page.until() ? new ExportVersions(page.next(), page.until()) : null)
                 .map(page -> ExportSchemasResponse.newBuilder()
                         .addAllVersions(RegistryMessages.versions(page.versions()))
                         .build());
@@ -245,8 +258,12 @@ public final class SchemasService implements Schemas {
                         new ExportRemainder(null, -1),
                         (request, page) -> page.more()
                                 ? new ExportRemainder(
-                                        page.configs().isEmpty() ? request.afterSubject() : last(page.configs()).subject(),
-                                        page.retired().isEmpty() ? request.afterId() : last(page.retired()).id())
+                                        page.configs().isEmpty()
+                                                ? request.afterSubject()
+                                                : last(page.configs()).subject(),
+                                        page.retired().isEmpty()
+                                                ? request.afterId()
+                                                : last(page.retired()).id())
                                 : null)
                 .map(RegistryMessages::exported);
         return held(versions.concatLazy(remainder));
@@ -267,7 +284,8 @@ public final class SchemasService implements Schemas {
     }
 
     /** Requests each page when the previous one has been taken. */
-    private <R extends SchemaReply, Q extends SchemaRequest.For<R>> Source<R, NotUsed> pages(Q first, NextPage<R, Q> next) {
+    private <R extends SchemaReply, Q extends SchemaRequest.For<R>> Source<R, NotUsed> pages(
+            Q first, NextPage<R, Q> next) {
         return Source.<Optional<Q>, R>unfoldAsync(
                 Optional.of(first),
                 request -> request.isEmpty()

@@ -1,8 +1,5 @@
 package akkord.protocol.services.rights;
 
-import akkord.protocol.grpc.v1.DeleteSchemaRequest;
-import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
-import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
 import static akkord.protocol.security.Operation.ALTER;
 import static akkord.protocol.security.Operation.ALTER_CONFIGS;
 import static akkord.protocol.security.Operation.DELETE;
@@ -26,12 +23,15 @@ import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Position;

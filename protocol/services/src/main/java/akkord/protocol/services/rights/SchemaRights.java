@@ -1,20 +1,5 @@
 package akkord.protocol.services.rights;
 
-import akkord.protocol.grpc.v1.CheckSchemaRequest;
-import akkord.protocol.grpc.v1.FindSchemaRequest;
-import akkord.protocol.grpc.v1.GetSchemaRequest;
-import akkord.protocol.grpc.v1.GetSchemaResponse;
-import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
-import java.util.List;
-import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
-import akkord.protocol.grpc.v1.ListSchemaVersionsResponse;
-import akkord.protocol.grpc.v1.ListSubjectsResponse;
-import akkord.protocol.domain.RefusedException;
-import akkord.protocol.grpc.v1.RegisterSchemaRequest;
-import akkord.protocol.security.Rights;
-import akkord.protocol.grpc.v1.SchemaDefinition;
-import akkord.protocol.grpc.v1.SchemaImport;
-import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
 import static akkord.protocol.security.Operation.ALTER;
 import static akkord.protocol.security.Operation.ALTER_CONFIGS;
 import static akkord.protocol.security.Operation.DESCRIBE;
@@ -22,9 +7,24 @@ import static akkord.protocol.security.Operation.DESCRIBE_CONFIGS;
 import static akkord.protocol.security.Operation.READ;
 import static akkord.protocol.security.Operation.WRITE;
 
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.CheckSchemaRequest;
+import akkord.protocol.grpc.v1.FindSchemaRequest;
+import akkord.protocol.grpc.v1.GetSchemaRequest;
+import akkord.protocol.grpc.v1.GetSchemaResponse;
+import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
+import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
+import akkord.protocol.grpc.v1.ListSchemaVersionsResponse;
+import akkord.protocol.grpc.v1.ListSubjectsResponse;
+import akkord.protocol.grpc.v1.RegisterSchemaRequest;
+import akkord.protocol.grpc.v1.SchemaDefinition;
+import akkord.protocol.grpc.v1.SchemaImport;
+import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.ResourcePattern;
 import akkord.protocol.security.ResourceType;
+import akkord.protocol.security.Rights;
+import java.util.List;
 
 /** The checks and filters of the service {@code Schemas}. READ on a subject includes the texts that its schemas reference. */
 final class SchemaRights {
@@ -56,8 +56,11 @@ final class SchemaRights {
 
     /** Asks for the schema's subjects, which {@link #schema} checks, unless the caller may read every subject. */
     static GetSchemaRequest get(Rights rights, GetSchemaRequest request) {
-        if (!rights.allowsAny(READ, ResourceType.SUBJECT)) rights.require(READ, Resource.subject(ResourcePattern.WILDCARD));
-        return rights.allowsAll(READ, ResourceType.SUBJECT) ? request : request.toBuilder().setWithSubjects(true).build();
+        if (!rights.allowsAny(READ, ResourceType.SUBJECT))
+            rights.require(READ, Resource.subject(ResourcePattern.WILDCARD));
+        return rights.allowsAll(READ, ResourceType.SUBJECT)
+                ? request
+                : request.toBuilder().setWithSubjects(true).build();
     }
 
     /** The caller has named no subject, so the refusal names none; the audit log names one. */
@@ -90,7 +93,8 @@ final class SchemaRights {
     static ListSchemaVersionsResponse versions(Rights rights, ListSchemaVersionsResponse all) {
         return ListSchemaVersionsResponse.newBuilder()
                 .addAllVersions(all.getVersionsList().stream()
-                        .filter(version -> rights.allows(version.hasSchema() ? READ : DESCRIBE, Resource.subject(version.getSubject())))
+                        .filter(version -> rights.allows(
+                                version.hasSchema() ? READ : DESCRIBE, Resource.subject(version.getSubject())))
                         .toList())
                 .build();
     }
@@ -102,6 +106,7 @@ final class SchemaRights {
 
     static void updateSettings(Rights rights, UpdateSchemaSettingsRequest request) {
         rights.require(
-                ALTER_CONFIGS, request.getSubject().isEmpty() ? Resource.CLUSTER : Resource.subject(request.getSubject()));
+                ALTER_CONFIGS,
+                request.getSubject().isEmpty() ? Resource.CLUSTER : Resource.subject(request.getSubject()));
     }
 }

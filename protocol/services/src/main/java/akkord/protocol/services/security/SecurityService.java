@@ -1,6 +1,5 @@
 package akkord.protocol.services.security;
 
-import java.util.ArrayList;
 import akkord.protocol.controller.ControllerCommand.SecurityResult;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -24,14 +23,15 @@ import akkord.protocol.grpc.v1.SetUserRequest;
 import akkord.protocol.grpc.v1.SetUserResponse;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Acl;
-import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.AclFilter;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.ScramCredential;
 import akkord.protocol.security.ScramMechanism;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
 import akkord.protocol.security.admin.SecurityAdmin;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,7 +1,5 @@
 package akkord.protocol.door.grpc;
 
-import akkord.protocol.grpc.v1.Schemas;
-import akkord.protocol.grpc.v1.SchemasHandlerFactory;
 import akkord.protocol.grpc.health.v1.Health;
 import akkord.protocol.grpc.health.v1.HealthHandlerFactory;
 import akkord.protocol.grpc.v1.Backups;
@@ -26,6 +24,8 @@ import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.ProducerHandlerFactory;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryHandlerFactory;
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.grpc.v1.SchemasHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;

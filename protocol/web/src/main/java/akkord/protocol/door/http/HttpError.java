@@ -1,12 +1,12 @@
 package akkord.protocol.door.http;
 
-import akkord.protocol.schema.SchemaException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akkord.protocol.door.grpc.port.PortStatuses;
 import akkord.protocol.grpc.v1.Failure;
+import akkord.protocol.schema.SchemaException;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.common.GrpcStatuses;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -32,7 +32,8 @@ public final class HttpError extends RuntimeException {
     public static HttpError of(Throwable failure) {
         Throwable cause = GrpcStatuses.cause(failure);
         if (cause instanceof HttpError known) return known;
-        if (cause instanceof SchemaException refused) return new HttpError(refused.error().code(), refused.getMessage());
+        if (cause instanceof SchemaException refused)
+            return new HttpError(refused.error().code(), refused.getMessage());
         CallFailure call = CallFailure.of(PortStatuses.translate(cause));
         return new HttpError(code(call), call.getMessage());
     }

@@ -1,13 +1,5 @@
 package akkord.protocol.door.http.console;
 
-import akkord.protocol.grpc.v1.DeleteSchemaRequest;
-import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
-import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
-import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
-import akkord.protocol.grpc.v1.ListSubjectsRequest;
-import akkord.protocol.grpc.v1.RegisterSchemaRequest;
-import akkord.protocol.grpc.v1.Schemas;
-import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
 import static akkord.protocol.door.http.console.JsonMethods.streaming;
 import static akkord.protocol.door.http.console.JsonMethods.unary;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -34,6 +26,7 @@ import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
@@ -45,11 +38,15 @@ import akkord.protocol.grpc.v1.DrainNodeRequest;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
+import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
+import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.ListQuotasRequest;
+import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
+import akkord.protocol.grpc.v1.ListSubjectsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
@@ -62,9 +59,11 @@ import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.RegisterSchemaRequest;
 import akkord.protocol.grpc.v1.RemoveAclsRequest;
 import akkord.protocol.grpc.v1.RemoveUserRequest;
 import akkord.protocol.grpc.v1.ResumeBalanceRequest;
+import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.ScrapeRequest;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
@@ -74,6 +73,7 @@ import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.UndrainNodeRequest;
 import akkord.protocol.grpc.v1.UnpinTopicRequest;
+import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,13 +137,22 @@ public final class ConsoleRoutes {
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
                 unary(Groups.class, "Delete", DeleteGroupRequest::getDefaultInstance, Groups::delete),
-                streaming(Schemas.class, "ListSubjects", ListSubjectsRequest::getDefaultInstance, Schemas::listSubjects),
-                streaming(Schemas.class, "ListVersions", ListSchemaVersionsRequest::getDefaultInstance, Schemas::listVersions),
+                streaming(
+                        Schemas.class, "ListSubjects", ListSubjectsRequest::getDefaultInstance, Schemas::listSubjects),
+                streaming(
+                        Schemas.class,
+                        "ListVersions",
+                        ListSchemaVersionsRequest::getDefaultInstance,
+                        Schemas::listVersions),
                 unary(Schemas.class, "GetVersion", GetSchemaVersionRequest::getDefaultInstance, Schemas::getVersion),
                 unary(Schemas.class, "Register", RegisterSchemaRequest::getDefaultInstance, Schemas::register),
                 unary(Schemas.class, "Delete", DeleteSchemaRequest::getDefaultInstance, Schemas::delete),
                 unary(Schemas.class, "GetSettings", GetSchemaSettingsRequest::getDefaultInstance, Schemas::getSettings),
-                unary(Schemas.class, "UpdateSettings", UpdateSchemaSettingsRequest::getDefaultInstance, Schemas::updateSettings),
+                unary(
+                        Schemas.class,
+                        "UpdateSettings",
+                        UpdateSchemaSettingsRequest::getDefaultInstance,
+                        Schemas::updateSettings),
                 unary(Transactions.class, "List", ListTransactionsRequest::getDefaultInstance, Transactions::list),
                 unary(
                         Transactions.class,

@@ -1,19 +1,20 @@
 package akkord.protocol.door.http.registry;
 
-import akkord.protocol.grpc.v1.DeletedSchemas;
 import akkord.protocol.door.http.HttpCall;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
-import java.util.List;
-import java.util.Map;
+import akkord.protocol.grpc.v1.DeletedSchemas;
 import akkord.protocol.grpc.v1.SchemaDefinition;
-import akkord.protocol.schema.SchemaError;
 import akkord.protocol.grpc.v1.SchemaSettings;
-import java.util.Set;
+import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SubjectNames;
 import akkord.protocol.schema.SubjectVersion;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Reads the paths, queries and bodies of the registry's requests. Invalid input throws an {@link HttpError}. */
 final class RegistryRequests {
@@ -102,7 +103,9 @@ final class RegistryRequests {
         for (Map.Entry<String, JsonNode> field : body.properties())
             if (!CONFIG_FIELDS.contains(field.getKey()) && hasContent(field.getValue()))
                 throw new HttpError(
-                        422, "this registry has the settings \"compatibility\" and \"normalize\", and no \"" + field.getKey() + "\"");
+                        422,
+                        "this registry has the settings \"compatibility\" and \"normalize\", and no \"" + field.getKey()
+                                + "\"");
         SchemaSettings.Builder config = SchemaSettings.newBuilder();
         JsonNode level = body.path(body.hasNonNull("compatibility") ? "compatibility" : "compatibilityLevel");
         if (!isAbsent(level)) config.setCompatibility(level.asText());

@@ -1,24 +1,24 @@
 package akkord.protocol.door.http.registry;
 
-import java.util.concurrent.CompletionStage;
+import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
-import akkord.protocol.grpc.v1.GetSchemaResponse;
-import akkord.protocol.door.http.HttpCall;
 import akka.http.javadsl.model.HttpEntities;
-import akkord.protocol.door.http.Json;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import akkord.protocol.door.http.Pieces;
-import akkord.protocol.door.http.Schema;
-import akkord.protocol.grpc.v1.SchemaDefinition;
-import akkord.protocol.grpc.v1.SchemaImport;
-import akkord.protocol.grpc.v1.SchemaVersion;
-import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import akkord.protocol.door.http.HttpCall;
+import akkord.protocol.door.http.Json;
+import akkord.protocol.door.http.Pieces;
+import akkord.protocol.door.http.Schema;
+import akkord.protocol.grpc.v1.GetSchemaResponse;
+import akkord.protocol.grpc.v1.SchemaDefinition;
+import akkord.protocol.grpc.v1.SchemaImport;
+import akkord.protocol.grpc.v1.SchemaVersion;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.concurrent.CompletionStage;
 
 /** Writes the bodies of the registry's responses, and describes them for OpenAPI. */
 final class RegistryResponses {
@@ -26,7 +26,8 @@ final class RegistryResponses {
     static final String TYPE = "application/vnd.schemaregistry.v1+json";
 
     /** The media types of request bodies. */
-    static final String[] ACCEPTED = {TYPE, "application/vnd.schemaregistry+json", Json.TYPE, "application/octet-stream"};
+    static final String[] ACCEPTED = {TYPE, "application/vnd.schemaregistry+json", Json.TYPE, "application/octet-stream"
+    };
 
     static final Schema DEFINITION = Schema.OBJECT
             .with("schema", Schema.TEXT)
@@ -58,7 +59,8 @@ final class RegistryResponses {
     }
 
     static HttpResponse ok(GetSchemaResponse found) {
-        return ok(withDefinition(Json.object().put("id", found.getId()).put("guid", found.getGuid()), found.getSchema()));
+        return ok(
+                withDefinition(Json.object().put("id", found.getId()).put("guid", found.getGuid()), found.getSchema()));
     }
 
     static HttpResponse ok(SchemaVersion version) {
@@ -109,6 +111,9 @@ final class RegistryResponses {
                                                 ByteString.fromString(","),
                                                 ByteString.fromString("]"))
                                         .batchWeighted(
-                                                Pieces.BYTES, part -> (long) part.size(), part -> part, ByteString::concat))));
+                                                Pieces.BYTES,
+                                                part -> (long) part.size(),
+                                                part -> part,
+                                                ByteString::concat))));
     }
 }

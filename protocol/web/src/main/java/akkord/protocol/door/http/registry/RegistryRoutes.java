@@ -1,30 +1,5 @@
 package akkord.protocol.door.http.registry;
 
-import akkord.protocol.grpc.v1.CheckSchemaRequest;
-import java.util.concurrent.CompletionStage;
-import akkord.protocol.grpc.v1.DeleteSchemaRequest;
-import akkord.protocol.grpc.v1.DeleteSchemaResponse;
-import akkord.protocol.grpc.v1.FindSchemaRequest;
-import akkord.protocol.grpc.v1.GetSchemaRequest;
-import akkord.protocol.grpc.v1.GetSchemaResponse;
-import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
-import akkord.protocol.door.http.HttpCall;
-import akkord.protocol.door.http.Json;
-import java.util.List;
-import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
-import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
-import akkord.protocol.grpc.v1.ListSchemaVersionsResponse;
-import akkord.protocol.grpc.v1.ListSubjectsRequest;
-import akkord.protocol.grpc.v1.ListSubjectsResponse;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import akkord.protocol.grpc.v1.RegisterSchemaRequest;
-import akkord.protocol.door.http.Route;
-import akkord.protocol.door.http.Schema;
-import akkord.protocol.schema.SchemaType;
-import akkord.protocol.grpc.v1.SchemaVersion;
-import akkord.protocol.grpc.v1.Schemas;
-import java.util.stream.Stream;
-import akkord.protocol.grpc.v1.SubjectSummary;
 import static akkord.protocol.door.http.registry.RegistryRequests.deleted;
 import static akkord.protocol.door.http.registry.RegistryRequests.flag;
 import static akkord.protocol.door.http.registry.RegistryRequests.format;
@@ -41,7 +16,32 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Source;
+import akkord.protocol.door.http.HttpCall;
+import akkord.protocol.door.http.Json;
+import akkord.protocol.door.http.Route;
+import akkord.protocol.door.http.Schema;
+import akkord.protocol.grpc.v1.CheckSchemaRequest;
+import akkord.protocol.grpc.v1.DeleteSchemaRequest;
+import akkord.protocol.grpc.v1.DeleteSchemaResponse;
+import akkord.protocol.grpc.v1.FindSchemaRequest;
+import akkord.protocol.grpc.v1.GetSchemaRequest;
+import akkord.protocol.grpc.v1.GetSchemaResponse;
+import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
+import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
+import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
+import akkord.protocol.grpc.v1.ListSchemaVersionsResponse;
+import akkord.protocol.grpc.v1.ListSubjectsRequest;
+import akkord.protocol.grpc.v1.ListSubjectsResponse;
+import akkord.protocol.grpc.v1.RegisterSchemaRequest;
+import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.grpc.v1.SubjectSummary;
+import akkord.protocol.schema.SchemaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The routes under {@code /subjects}, {@code /schemas} and {@code /compatibility}. */
 public final class RegistryRoutes {
@@ -93,12 +93,16 @@ public final class RegistryRoutes {
                         .answers(NUMBERS, TYPE)
                         .to(call -> array(
                                 call,
-                                versions(call, ListSchemaVersionsRequest.newBuilder().setSubject(subject(call)))
+                                versions(
+                                                call,
+                                                ListSchemaVersionsRequest.newBuilder()
+                                                        .setSubject(subject(call)))
                                         .map(SchemaVersion::getVersion))),
                 Route.post("/subjects/{subject}/versions", "Registers a schema, unless the subject has it")
                         .query("normalize", NORMALIZE)
                         .query("format", FORMAT)
-                        .accepts(DEFINITION.optional("id", Schema.INTEGER).optional("version", Schema.INTEGER), ACCEPTED)
+                        .accepts(
+                                DEFINITION.optional("id", Schema.INTEGER).optional("version", Schema.INTEGER), ACCEPTED)
                         .answers(VERSION, TYPE)
                         .to(RegistryRoutes::register),
                 Route.get(oneVersion, "A version of a subject, by its number or as \"latest\"")
@@ -142,7 +146,11 @@ public final class RegistryRoutes {
                         .answers(NAMES, TYPE)
                         .to(this::subjectsOfId),
                 list("/schemas/ids/{id}/versions", "The versions that have a schema")
-                        .answers(Schema.arrayOf(Schema.OBJECT.with("subject", Schema.TEXT).with("version", Schema.INTEGER)), TYPE)
+                        .answers(
+                                Schema.arrayOf(Schema.OBJECT
+                                        .with("subject", Schema.TEXT)
+                                        .with("version", Schema.INTEGER)),
+                                TYPE)
                         .to(call -> array(call, versionsOfId(call).map(version -> Json.object()
                                 .put("subject", version.getSubject())
                                 .put("version", version.getVersion())))),
@@ -151,9 +159,14 @@ public final class RegistryRoutes {
                         .answers(IDENTIFIED, TYPE)
                         .to(call -> byGuid(call).thenApply(RegistryResponses::ok)),
                 Route.get("/schemas/guids/{guid}/ids", "The id of the schema with a GUID")
-                        .answers(Schema.arrayOf(Schema.OBJECT.with("context", Schema.TEXT).with("id", Schema.INTEGER)), TYPE)
+                        .answers(
+                                Schema.arrayOf(Schema.OBJECT
+                                        .with("context", Schema.TEXT)
+                                        .with("id", Schema.INTEGER)),
+                                TYPE)
                         .to(call -> byGuid(call)
-                                .thenApply(found -> ok(List.of(Json.object().put("context", ".").put("id", found.getId()))))),
+                                .thenApply(found -> ok(List.of(
+                                        Json.object().put("context", ".").put("id", found.getId()))))),
                 Route.get("/contexts", "The schema contexts: only the default one")
                         .answers(NAMES, TYPE)
                         .to(call -> completedFuture(ok(List.of(".")))),
@@ -180,7 +193,9 @@ public final class RegistryRoutes {
     }
 
     private static Route.Builder paged(String path, String summary) {
-        return Route.get(path, summary).query("offset", "how many entries to skip").query("limit", "the most entries");
+        return Route.get(path, summary)
+                .query("offset", "how many entries to skip")
+                .query("limit", "the most entries");
     }
 
     private static Route.Builder list(String path, String summary) {

@@ -1,22 +1,5 @@
 package akkord.protocol.door.http.registry;
 
-import java.util.ArrayList;
-import java.util.concurrent.CompletionStage;
-import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
-import akkord.protocol.grpc.v1.GetSchemaSettingsResponse;
-import akkord.protocol.door.http.HttpCall;
-import akkord.protocol.door.http.Json;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import akkord.protocol.door.http.Route;
-import akkord.protocol.door.http.Schema;
-import akkord.protocol.schema.SchemaError;
-import akkord.protocol.grpc.v1.SchemaSettings;
-import akkord.protocol.grpc.v1.Schemas;
-import akkord.protocol.schema.SubjectConfig;
-import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
 import static akkord.protocol.door.http.registry.RegistryRequests.error;
 import static akkord.protocol.door.http.registry.RegistryRequests.flag;
 import static akkord.protocol.door.http.registry.RegistryResponses.ACCEPTED;
@@ -24,6 +7,23 @@ import static akkord.protocol.door.http.registry.RegistryResponses.TYPE;
 import static akkord.protocol.door.http.registry.RegistryResponses.ok;
 
 import akka.http.javadsl.model.HttpResponse;
+import akkord.protocol.door.http.HttpCall;
+import akkord.protocol.door.http.Json;
+import akkord.protocol.door.http.Route;
+import akkord.protocol.door.http.Schema;
+import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
+import akkord.protocol.grpc.v1.GetSchemaSettingsResponse;
+import akkord.protocol.grpc.v1.SchemaSettings;
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SubjectConfig;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The routes under {@code /config} and {@code /mode}, each for the whole registry and for one subject. */
@@ -36,7 +36,8 @@ final class SettingRoutes {
     private static final Schema MODE = Schema.OBJECT.with("mode", Schema.TEXT);
 
     private static final String DEFAULT_TO_GLOBAL = "defaultToGlobal";
-    private static final String INHERITED = "true: the inherited setting instead of an error, if a subject has none of its own";
+    private static final String INHERITED =
+            "true: the inherited setting instead of an error, if a subject has none of its own";
 
     private SettingRoutes() {}
 
@@ -56,7 +57,9 @@ final class SettingRoutes {
                         .accepts(NEW_CONFIG, ACCEPTED)
                         .answers(NEW_CONFIG, TYPE)
                         .to(call -> setConfig(call, subject.apply(call))),
-                Route.delete("/config" + suffix, "Removes the level and normalization of " + owner + ", and returns them")
+                Route.delete(
+                                "/config" + suffix,
+                                "Removes the level and normalization of " + owner + ", and returns them")
                         .answers(CONFIG, TYPE)
                         .to(call -> clearConfig(call, subject.apply(call))),
                 Route.get("/mode" + suffix, "The mode of " + owner)
@@ -76,7 +79,8 @@ final class SettingRoutes {
     private static CompletionStage<HttpResponse> getConfig(HttpCall call, String subject) {
         boolean inherits = subject.isEmpty() || flag(call, DEFAULT_TO_GLOBAL);
         return get(call, subject).thenApply(settings -> {
-            if (!inherits && !hasConfig(settings)) throw error(SchemaError.CONFIG_NOT_SET, lacks(subject, "compatibility level"));
+            if (!inherits && !hasConfig(settings))
+                throw error(SchemaError.CONFIG_NOT_SET, lacks(subject, "compatibility level"));
             return config(settings);
         });
     }
@@ -84,7 +88,8 @@ final class SettingRoutes {
     private static CompletionStage<HttpResponse> setConfig(HttpCall call, String subject) {
         SchemaSettings config = RegistryRequests.config(call.json());
         ObjectNode echo = Json.object();
-        if (config.hasCompatibility()) echo.put("compatibility", config.getCompatibility().toUpperCase(Locale.ROOT));
+        if (config.hasCompatibility())
+            echo.put("compatibility", config.getCompatibility().toUpperCase(Locale.ROOT));
         if (config.hasNormalize()) echo.put("normalize", config.getNormalize());
         return update(call, change(subject).setSet(config)).thenApply(before -> ok(echo));
     }
@@ -100,34 +105,43 @@ final class SettingRoutes {
     private static CompletionStage<HttpResponse> getMode(HttpCall call, String subject) {
         boolean inherits = subject.isEmpty() || flag(call, DEFAULT_TO_GLOBAL);
         return get(call, subject).thenApply(settings -> {
-            if (!inherits && !settings.getOwn().hasMode()) throw error(SchemaError.MODE_NOT_SET, lacks(subject, "mode"));
+            if (!inherits && !settings.getOwn().hasMode())
+                throw error(SchemaError.MODE_NOT_SET, lacks(subject, "mode"));
             return mode(settings.getEffective().getMode());
         });
     }
 
     private static CompletionStage<HttpResponse> setMode(HttpCall call, String subject) {
         String mode = call.json().path("mode").asText().toUpperCase(Locale.ROOT);
-        return update(call, change(subject).setSet(SchemaSettings.newBuilder().setMode(mode)).setForce(flag(call, "force")))
+        return update(
+                        call,
+                        change(subject)
+                                .setSet(SchemaSettings.newBuilder().setMode(mode))
+                                .setForce(flag(call, "force")))
                 .thenApply(before -> mode(mode));
     }
 
     private static CompletionStage<HttpResponse> clearMode(HttpCall call, String subject) {
         return update(call, change(subject).setClearMode(true)).thenApply(before -> {
-            if (!subject.isEmpty() && !before.getOwn().hasMode()) throw error(SchemaError.SUBJECT_NOT_FOUND, lacks(subject, "mode"));
+            if (!subject.isEmpty() && !before.getOwn().hasMode())
+                throw error(SchemaError.SUBJECT_NOT_FOUND, lacks(subject, "mode"));
             return mode((before.getOwn().hasMode() ? before.getOwn() : before.getEffective()).getMode());
         });
     }
 
     private static CompletionStage<GetSchemaSettingsResponse> get(HttpCall call, String subject) {
         return call.service(Schemas.class)
-                .getSettings(GetSchemaSettingsRequest.newBuilder().setSubject(subject).build());
+                .getSettings(GetSchemaSettingsRequest.newBuilder()
+                        .setSubject(subject)
+                        .build());
     }
 
     private static UpdateSchemaSettingsRequest.Builder change(String subject) {
         return UpdateSchemaSettingsRequest.newBuilder().setSubject(subject);
     }
 
-    private static CompletionStage<GetSchemaSettingsResponse> update(HttpCall call, UpdateSchemaSettingsRequest.Builder change) {
+    private static CompletionStage<GetSchemaSettingsResponse> update(
+            HttpCall call, UpdateSchemaSettingsRequest.Builder change) {
         return call.service(Schemas.class).updateSettings(change.build());
     }
 
@@ -138,7 +152,8 @@ final class SettingRoutes {
     private static HttpResponse config(GetSchemaSettingsResponse settings) {
         SchemaSettings effective = settings.getEffective();
         ObjectNode json = Json.object().put("compatibilityLevel", effective.getCompatibility());
-        if (settings.getOwn().hasNormalize() || effective.getNormalize()) json.put("normalize", effective.getNormalize());
+        if (settings.getOwn().hasNormalize() || effective.getNormalize())
+            json.put("normalize", effective.getNormalize());
         return ok(json);
     }
 
