@@ -27,16 +27,21 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * One member of a share group, on a Consume stream. It holds the records of one response at a time, and counts them in the memory
- * budget until the door has taken the last. If the client stalls while others wait for memory, the stream fails, which releases the
+ * One member of a share group, on a Consume stream. It counts the records of a response in the memory budget
+ * until the door has taken the last. If the client stalls while others wait for memory, the stream fails, which releases the
  * member's records to its group.
  */
 final class QueueConsumer {
 
     private final SharedKillSwitch eviction = KillSwitches.shared("queue");
     private final MemoryAccount account;
-    /** Deliveries of the current response that the door has not taken yet. */
-    private int held;
+    /** The responses with deliveries that the door has not taken yet, oldest first. */
+    private final Queue<HeldResponse> held = new ArrayDeque<>();
+
+    private static final class HeldResponse {
+        long bytes;
+        int deliveriesLeft;
+    }
 
     private QueueConsumer(MemoryBudget memory) {
         account = memory.open(Pool.IN_FLIGHT, () -> eviction.abort(MemoryAccount.refusal()));
@@ -44,20 +49,21 @@ final class QueueConsumer {
 
     static Flow<List<Acknowledgement>, QueueEvent, NotUsed> flow(
             Consumer service, JoinConsumers join, MemoryBudget memory) {
+        return Flow.fromMaterializer((materializer, attributes) -> new QueueConsumer(memory).events(service, join))
+                .mapMaterializedValue(ignored -> NotUsed.getInstance());
+    }
+
+    private Flow<List<Acknowledgement>, QueueEvent, ?> events(Consumer service, JoinConsumers join) {
         Source<ConsumeRequest, NotUsed> first =
                 Source.single(ConsumeRequest.newBuilder().setJoin(join).build());
         return Flow.<List<Acknowledgement>>create()
                 .map(QueueConsumer::request)
                 // The service takes its requests as a source.
                 .prefixAndTail(0)
-                .flatMapConcat(
-                        requests -> new QueueConsumer(memory).events(service.consume(first.concat(requests.second()))));
-    }
-
-    private Source<QueueEvent, ?> events(Source<ConsumeResponse, NotUsed> responses) {
-        return responses
-                .map(this::hold)
-                .via(QueuedElements.<QueueEvent>oneByOne())
+                .flatMapConcat(requests -> service.consume(first.concat(requests.second()))
+                        .map(this::hold)
+                        .via(QueuedElements.<QueueEvent>oneByOne()))
+                // Only here has the door taken an event: flatMapConcat reads one ahead.
                 .map(this::taken)
                 .via(eviction.<QueueEvent>flow())
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> account.close()));
@@ -69,15 +75,16 @@ final class QueueConsumer {
             events.add(new QueueEvent.Confirmation(
                     Optional.of(response.getCommitted().getRefusal()).filter(refusal -> !refusal.isEmpty())));
         Delivered delivered = response.getDelivered();
-        long bytes = 0;
+        HeldResponse next = new HeldResponse();
         for (PartitionRecords partition : delivered.getRecords().getPartitionsList())
             for (FetchedRecord record : partition.getRecordsList()) {
                 events.add(delivery(delivered, TopicCalls.partition(partition), record));
-                bytes += HeldRecords.weight(record);
-                held++;
+                next.bytes += HeldRecords.weight(record);
+                next.deliveriesLeft++;
             }
-        if (bytes == 0) return events;
-        if (!account.addUnlessOverdrawn(bytes)) throw MemoryAccount.refusal();
+        if (next.deliveriesLeft == 0) return events;
+        if (!account.addUnlessOverdrawn(next.bytes)) throw MemoryAccount.refusal();
+        held.add(next);
         account.awaitClient();
         return events;
     }
@@ -85,8 +92,8 @@ final class QueueConsumer {
     private QueueEvent taken(QueueEvent event) {
         if (event instanceof QueueEvent.Delivery delivery) {
             account.clientTransferred(delivery.record().getSerializedSize());
-            if (--held > 0) account.awaitClient();
-            else account.set(0);
+            if (--held.element().deliveriesLeft == 0) account.release(held.remove().bytes);
+            if (!held.isEmpty()) account.awaitClient();
         }
         return event;
     }
