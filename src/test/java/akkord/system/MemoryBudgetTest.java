@@ -61,6 +61,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Two nodes with heaps of 128 MB. Valid requests ask the first one for several times that; a node ends when its heap is full. */
 @Tag("faults")
@@ -211,7 +212,7 @@ class MemoryBudgetTest {
         create("inflated", 1, 1, Map.of());
         writeCompressed("inflated", 0, 1, 12 << 20);
 
-        readSideBySide(12, "inflated");
+        readSideBySide(12, "inflated", () -> null);
     }
 
     @Test
@@ -264,7 +265,29 @@ class MemoryBudgetTest {
                 .containsExactly(39);
     }
 
-    private void readSideBySide(int readers, String topic) throws Exception {
+    @Test
+    void manyClientsWaitForOneLargeRecordOfAnotherNode() throws Exception {
+        create("remote", 1, 2, Map.of("max.message.bytes", "8000000"));
+        ManagedChannel channel = channel(node);
+        FetchRequest request = FetchRequest.newBuilder()
+                .addPartitions(from("remote", 0, 0))
+                .setMaxWaitMs(60_000)
+                .build();
+        for (int i = 0; i < 200; i++) {
+            if (i % 20 == 0) channel = channel(node);
+            callWithoutReading(channel, i % 2 == 0 ? "Fetch/FetchStream" : "Fetch/Fetch", List.of(request));
+        }
+        Eventually.holds("the calls wait", PATIENCE, () -> Scrape.of(node)
+                .text()
+                .lines()
+                .anyMatch(line -> line.startsWith("akkord_memory_held_bytes")
+                        && line.contains("\"calls\"")
+                        && new Scrape(line).sum("") >= 100 * (32 << 10)));
+
+        readSideBySide(2, "remote", () -> write("remote", 0, 1, 7_000_000, "none"));
+    }
+
+    private void readSideBySide(int readers, String topic, Callable<?> meanwhile) throws Exception {
         FetchRequest request = FetchRequest.newBuilder()
                 .addPartitions(from(topic, 0, 0))
                 .setMaxWaitMs(60_000)
@@ -274,6 +297,7 @@ class MemoryBudgetTest {
                         .getPartitions(0)
                         .getRecordsCount()))
                 .toList();
+        meanwhile.call();
         for (Future<Integer> read : reads)
             assertThat(read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isOne();
     }

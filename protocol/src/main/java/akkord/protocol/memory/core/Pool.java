@@ -26,6 +26,8 @@ public enum Pool {
     KAFKA_DECODED(Area.HEAP, 8),
     /** Batches that other nodes have forwarded. Never waits for clients of this node. */
     FORWARDED(Area.HEAP, 4),
+    /** Records that are arriving from the leader that this node has asked for them. Never waits for clients. */
+    RELAYED(Area.HEAP, 4),
     /** Kafka requests that are arriving. */
     KAFKA_RECEIVING(Area.DIRECT, 8),
     /** Complete Kafka requests and unsent responses. */

@@ -16,13 +16,13 @@ import java.util.concurrent.CompletionStage;
  * <p>Each read also reserves its memory in the node's budget, and waits if that is used up; the budget evicts stalled
  * clients.
  */
-final class FetchBytes {
+public final class FetchBytes {
 
     /** A read of one byte may return a whole batch, by default up to this size. */
     private static final int BATCH_BYTES = 1 << 20;
 
     /** A record's or header's objects, beside its bytes. */
-    private static final int RECORD_BYTES = 128;
+    public static final int RECORD_BYTES = 128;
 
     /** The bytes from the log, their serialized form, and twice as much for objects: see {@link #recordsMax}. */
     private static final int COPIES = 4;
@@ -43,7 +43,8 @@ final class FetchBytes {
         return Math.max(BATCH_BYTES, bytes) / (RECORD_BYTES / 2);
     }
 
-    static long weight(FetchResponse response) {
+    /** The memory that a decoded response takes. */
+    public static long weight(FetchResponse response) {
         long weight = response.getSerializedSize();
         for (PartitionRecords partition : response.getPartitionsList())
             weight += RECORD_BYTES * (1L + recordsAndHeaders(partition));

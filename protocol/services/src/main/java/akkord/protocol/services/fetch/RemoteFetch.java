@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what other nodes lead from those nodes, and what this node leads here; a client sees one answer, one stream. */
@@ -51,21 +52,19 @@ public final class RemoteFetch implements Fetch {
     private final FetchSettings settings;
     private final MemoryBudget memory;
     private final Fetch here;
-    private final PeerClients<FetchClient> peers;
+    private final Function<NodeImage, Fetch> peers;
 
     /** One node's share of a request. @param leader null: this node */
     private record Part(@Nullable NodeImage leader, Fetch node, FetchRequest request) {}
 
-    public RemoteFetch(PeerPorts ports, MetadataCache metadata, LocalLeaders led, FetchSettings settings) {
-        ActorSystem<?> system = ports.system();
+    /** @param peers the fetch service of another node */
+    public RemoteFetch(ActorSystem<?> system, Function<NodeImage, Fetch> peers, MetadataCache metadata, LocalLeaders led, FetchSettings settings) {
         this.watch = new LeaderWatch(metadata, led, system.executionContext());
         this.led = led;
         this.settings = settings;
         this.memory = NodeMemory.of(system);
         this.here = new LocalFetch(system, led, settings);
-        // No size limit: the leader limits its responses, as for its own clients.
-        this.peers = new PeerClients<>(
-                ports, FetchClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
+        this.peers = peers;
     }
 
     @Override
@@ -285,7 +284,7 @@ public final class RemoteFetch implements Fetch {
         if (byNode.isEmpty()) return List.of(new Part(null, here, request));
         List<Part> parts = new ArrayList<>();
         byNode.forEach((leader, share) -> parts.add(
-                new Part(leader.orElse(null), leader.<Fetch>map(peers::of).orElse(here), share.build())));
+                new Part(leader.orElse(null), leader.map(peers).orElse(here), share.build())));
         return parts;
     }
 

@@ -75,6 +75,9 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.services.relay.LeaderReads;
+import akkord.protocol.services.relay.RelayService;
+import akkord.protocol.grpc.v1.Relay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -87,9 +90,6 @@ import org.slf4j.LoggerFactory;
 public final class NodeServices {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
-
-    /** The flow-control window for each partition that another node searches. It is small because there may be many. */
-    private static final int QUERY_WINDOW_BYTES = 64 << 10;
 
     private final ActorSystem<?> system;
     private final DoorSecurity security;
@@ -107,8 +107,10 @@ public final class NodeServices {
         ServiceSettings settings = ServiceSettings.from(system.settings().config());
         TopicContext topics = context.forTopics(settings);
         TopicCreation creation = new TopicCreation(system, topics);
+        LeaderReads leaders = new LeaderReads(context.peers(system), context.metadata());
         RemoteFetch fetch =
-                new RemoteFetch(context.peers(system), context.metadata(), context.leaders(), settings.fetch());
+                new RemoteFetch(system, leaders::fetch, context.metadata(), context.leaders(), settings.fetch());
+        Query query = queries(system, context, leaders);
         ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, fetch.forMembers()));
         ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
         GroupsService groups =
@@ -117,7 +119,7 @@ public final class NodeServices {
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
-                new Service<>(Query.name, Query.class, queries(system, context)),
+                new Service<>(Query.name, Query.class, query),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
                 new Service<>(Groups.name, Groups.class, groups),
@@ -133,6 +135,7 @@ public final class NodeServices {
         all.add(new Service<>(Health.name, Health.class, health));
         all.add(new Service<>(
                 Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system))));
+        all.add(new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
         guarded = new GuardedServices(all, MethodRights.rows(), guards(system, context, settings));
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
@@ -315,14 +318,11 @@ public final class NodeServices {
                 MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))));
     }
 
-    private static Query queries(ActorSystem<?> system, DoorContext context) {
-        PeerClients<QueryClient> peers = new PeerClients<>(
-                context.peers(system), QueryClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE)
-                        .flowControlWindow(QUERY_WINDOW_BYTES));
+    private static Query queries(ActorSystem<?> system, DoorContext context, LeaderReads leaders) {
         return new QueryService(new QueryContext(
                 context.leaders(),
                 context.metadata(),
-                peers::of,
+                leaders::query,
                 RemoteFetch::failure,
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),
                 QuerySettings.from(system.settings().config().getConfig("akkord.grpc"))));

@@ -51,6 +51,7 @@ public final class MethodRights {
             row("Producer/ProduceStream").restricts(RequestChecks::produce).counts(PRODUCER_BYTE_RATE),
             row("Peers/Append").openTo(Audience.NODES).counts(PRODUCER_BYTE_RATE),
             // reading
+            row("Relay/Read").openTo(Audience.NODES).counts(CONSUMER_BYTE_RATE),
             row("Fetch/Fetch")
                     .needsEach(READ, TOPIC, FetchRequest::getPartitionsList, PartitionFetch::getTopic)
                     .counts(CONSUMER_BYTE_RATE),

@@ -30,6 +30,8 @@ import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
+import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.RelayHandlerFactory;
 import java.util.List;
 
 /** The table of the services that the gRPC door serves. {@code NodeServices} has their implementations. */
@@ -53,8 +55,9 @@ final class GrpcServices {
             new ServiceRow<>(Health.description, Health.class, HealthHandlerFactory::create));
 
     /** Called only by other nodes. */
-    static final ServiceRow<Peers> PEERS =
-            new ServiceRow<>(Peers.description, Peers.class, PeersHandlerFactory::create);
+    static final List<ServiceRow<?>> BETWEEN_NODES = List.of(
+            new ServiceRow<>(Peers.description, Peers.class, PeersHandlerFactory::create),
+            new ServiceRow<>(Relay.description, Relay.class, RelayHandlerFactory::create));
 
     private GrpcServices() {}
 }

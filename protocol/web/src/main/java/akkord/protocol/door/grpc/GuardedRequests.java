@@ -59,7 +59,7 @@ final class GuardedRequests implements PortAccess {
         reflection = ServerReflection.create(
                 GrpcServices.PUBLIC.stream().map(ServiceRow::description).toList(), system);
         GrpcServices.PUBLIC.forEach(row -> byName.put(row.description().name(), row));
-        byName.put(GrpcServices.PEERS.description().name(), GrpcServices.PEERS);
+        GrpcServices.BETWEEN_NODES.forEach(row -> byName.put(row.description().name(), row));
     }
 
     @Override

@@ -1,0 +1,64 @@
+package akkord.protocol.services.relay;
+
+import akka.NotUsed;
+import akka.stream.FanInShape2;
+import akka.stream.SourceShape;
+import akka.stream.javadsl.GraphDSL;
+import akka.stream.javadsl.Source;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.RelayRequest;
+import akkord.protocol.grpc.v1.RelayResponse;
+import akkord.protocol.memory.MemoryBudget;
+
+/** The leader's side: runs another node's fetch or query. */
+public final class RelayService implements Relay {
+
+    private final Fetch fetch;
+    private final Query query;
+    private final MemoryBudget memory;
+
+    public RelayService(Fetch fetch, Query query, MemoryBudget memory) {
+        this.fetch = fetch;
+        this.query = query;
+        this.memory = memory;
+    }
+
+    @Override
+    public Source<RelayResponse, NotUsed> read(Source<RelayRequest, NotUsed> in) {
+        return in.prefixAndTail(1)
+                .flatMapConcat(call -> call.first().isEmpty()
+                        ? Source.empty()
+                        : announced(responses(call.first().get(0)), call.second()));
+    }
+
+    private Source<RelayResponse, NotUsed> responses(RelayRequest request) {
+        return switch (request.getStepCase()) {
+            case FETCH -> Source.completionStage(fetch.fetch(request.getFetch())).map(RelayService::fetched);
+            case FETCH_STREAM -> fetch.fetchStream(request.getFetchStream()).map(RelayService::fetched);
+            case QUERY ->
+                query.query(request.getQuery())
+                        .map(found -> RelayResponse.newBuilder().setFound(found).build());
+            case RESERVED, STEP_NOT_SET ->
+                throw new RefusedException(ErrorCode.INVALID_REQUEST, "the first request must be a fetch or a query");
+        };
+    }
+
+    private static RelayResponse fetched(FetchResponse response) {
+        return RelayResponse.newBuilder().setFetched(response).build();
+    }
+
+    private Source<RelayResponse, NotUsed> announced(
+            Source<RelayResponse, NotUsed> responses, Source<RelayRequest, NotUsed> reservations) {
+        return Source.fromGraph(GraphDSL.create(graph -> {
+            FanInShape2<RelayResponse, RelayRequest, RelayResponse> stage = graph.add(new Announcements(memory));
+            graph.from(graph.add(responses)).toInlet(stage.in0());
+            graph.from(graph.add(reservations)).toInlet(stage.in1());
+            return SourceShape.of(stage.out());
+        }));
+    }
+}

@@ -1,0 +1,95 @@
+package akkord.protocol.services.relay;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.stream.BoundedSourceQueue;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.RelayRequest;
+import akkord.protocol.grpc.v1.RelayResponse;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The forwarding node's side: fetches and queries at one leader. It reserves memory for an announced response until that has arrived;
+ * from then on the caller counts it. The reservation depends on no client, so two nodes that read from each other cannot deadlock.
+ */
+public final class RelayedReads implements Fetch, Query {
+
+    private static final RelayRequest RESERVED =
+            RelayRequest.newBuilder().setReserved(true).build();
+
+    private final Relay leader;
+    private final MemoryBudget memory;
+    private final ActorSystem<?> system;
+
+    public RelayedReads(Relay leader, MemoryBudget memory, ActorSystem<?> system) {
+        this.leader = leader;
+        this.memory = memory;
+        this.system = system;
+    }
+
+    @Override
+    public CompletionStage<FetchResponse> fetch(FetchRequest request) {
+        return read(RelayRequest.newBuilder().setFetch(request).build())
+                .map(RelayResponse::getFetched)
+                .runWith(Sink.headOption(), system)
+.thenApply(response -> response.orElseThrow(() -> new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "the leader ended the call without a response; retry")));
+    }
+
+    @Override
+    public Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {
+        return read(RelayRequest.newBuilder().setFetchStream(request).build()).map(RelayResponse::getFetched);
+    }
+
+    @Override
+    public Source<QueryResponse, NotUsed> query(QueryRequest request) {
+        return read(RelayRequest.newBuilder().setQuery(request).build()).map(RelayResponse::getFound);
+    }
+
+    private Source<RelayResponse, NotUsed> read(RelayRequest first) {
+        return Source.lazySource(() -> new Call().responses(first)).mapMaterializedValue(ignored -> NotUsed.getInstance());
+    }
+
+    private final class Call {
+        private final MemoryAccount account = memory.open(Pool.RELAYED);
+        private final CompletableFuture<BoundedSourceQueue<RelayRequest>> requests = new CompletableFuture<>();
+
+        Source<RelayResponse, ?> responses(RelayRequest first) {
+            // One request is outstanding at a time: the leader answers each before the next is sent.
+            Source<RelayRequest, NotUsed> sent = Source.<RelayRequest>queue(1).mapMaterializedValue(queue -> {
+                requests.complete(queue);
+                return NotUsed.getInstance();
+            });
+            send(first);
+            return leader.read(sent)
+                    .filter(this::isContent)
+                    .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> account.close()));
+        }
+
+        private boolean isContent(RelayResponse response) {
+            if (response.hasAnnouncedBytes()) {
+                account.reserve(response.getAnnouncedBytes()).thenRun(() -> send(RESERVED));
+                return false;
+            }
+            account.set(0);
+            return true;
+        }
+
+        private void send(RelayRequest request) {
+            requests.thenAccept(queue -> queue.offer(request));
+        }
+    }
+}

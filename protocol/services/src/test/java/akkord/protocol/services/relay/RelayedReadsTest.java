@@ -1,0 +1,140 @@
+package akkord.protocol.services.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.NotUsed;
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.RelayResponse;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** Both sides of the relay, connected directly, each with a budget of its own. */
+class RelayedReadsTest {
+
+    private static final int PATIENCE_SECONDS = 60;
+    private static final int LARGE_BYTES = 1 << 20;
+    private static final FetchRequest REQUEST = FetchRequest.getDefaultInstance();
+    private static final ActorTestKit KIT = ActorTestKit.create();
+
+    private final MemoryBudget leader = MemoryBudget.unlimited();
+    private final MemoryBudget forwarder = MemoryBudget.unlimited();
+    private final List<RelayResponse> sent = new CopyOnWriteArrayList<>();
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    @Test
+    void theLeaderHoldsALargeResponseUntilTheForwardingNodeHasMemoryForIt() throws Exception {
+        MemoryAccount others = forwarder.open(Pool.RELAYED);
+        others.set(forwarder.limits().max(Pool.RELAYED));
+
+        CompletionStage<FetchResponse> response = reads(List.of(fetched(LARGE_BYTES))).fetch(REQUEST);
+
+        eventually(() -> assertThat(forwarder.usage()).anyMatch(pool -> pool.waiting() == 1));
+        assertThat(sent).singleElement().matches(only -> only.getAnnouncedBytes() > 2L * LARGE_BYTES);
+        assertThat(leader.held(Pool.IN_FLIGHT)).isGreaterThan(LARGE_BYTES);
+        others.close();
+        assertThat(await(response)).isEqualTo(fetched(LARGE_BYTES));
+        assertNothingIsHeld();
+    }
+
+    @Test
+    void aStreamKeepsItsOrderAndItsLastResponse() throws Exception {
+        List<FetchResponse> responses =
+                List.of(fetched(1), fetched(LARGE_BYTES), fetched(LARGE_BYTES + 1), fetched(2), fetched(LARGE_BYTES));
+
+        assertThat(await(reads(responses).fetchStream(REQUEST).runWith(Sink.seq(), KIT.system())))
+                .isEqualTo(responses);
+        assertThat(sent).filteredOn(RelayResponse::hasAnnouncedBytes).hasSize(3);
+        assertNothingIsHeld();
+    }
+
+    @Test
+    void manySmallResponsesAreAnnouncedTooSoThatAStalledStreamBuffersLittle() throws Exception {
+        List<FetchResponse> responses = Collections.nCopies(100, fetched(10_000));
+
+        await(reads(responses).fetchStream(REQUEST).runWith(Sink.ignore(), KIT.system()));
+
+        assertThat(sent).filteredOn(RelayResponse::hasAnnouncedBytes).hasSize(25);
+    }
+
+    @Test
+    void aQueryIsAnnouncedLikeAFetch() throws Exception {
+        QueryResponse.Builder found = QueryResponse.newBuilder();
+        found.addRecordsBuilder().getRecordBuilder().setValue(ByteString.copyFrom(new byte[LARGE_BYTES]));
+        RelayedReads reads = over(new RelayService(serving(List.of()), request -> Source.single(found.build()), leader));
+
+        assertThat(await(reads.query(QueryRequest.getDefaultInstance()).runWith(Sink.seq(), KIT.system())))
+                .containsExactly(found.build());
+        assertThat(sent.get(0).getAnnouncedBytes()).isGreaterThan(2L * LARGE_BYTES);
+    }
+
+    private RelayedReads reads(List<FetchResponse> responses) {
+        return over(new RelayService(serving(responses), request -> Source.empty(), leader));
+    }
+
+    private RelayedReads over(Relay service) {
+        Relay watched = requests -> service.read(requests).map(response -> {
+            sent.add(response);
+            return response;
+        });
+        return new RelayedReads(watched, forwarder, KIT.system());
+    }
+
+    private static Fetch serving(List<FetchResponse> responses) {
+        return new Fetch() {
+            @Override
+            public CompletionStage<FetchResponse> fetch(FetchRequest request) {
+                return CompletableFuture.completedFuture(responses.get(0));
+            }
+
+            @Override
+            public Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {
+                return Source.from(responses);
+            }
+        };
+    }
+
+    private static FetchResponse fetched(int valueBytes) {
+        FetchResponse.Builder response = FetchResponse.newBuilder();
+        response.addPartitionsBuilder().addRecordsBuilder().setValue(ByteString.copyFrom(new byte[valueBytes]));
+        return response.build();
+    }
+
+    private void assertNothingIsHeld() {
+        eventually(() -> assertThat(leader.held(Pool.IN_FLIGHT) + forwarder.held(Pool.RELAYED))
+                .isZero());
+    }
+
+    private static void eventually(Runnable assertion) {
+        KIT.createTestProbe().awaitAssert(Duration.ofSeconds(PATIENCE_SECONDS), () -> {
+            assertion.run();
+            return null;
+        });
+    }
+
+    private static <T> T await(CompletionStage<T> result) throws Exception {
+        return result.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+}
