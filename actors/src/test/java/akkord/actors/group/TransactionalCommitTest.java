@@ -227,7 +227,7 @@ class TransactionalCommitTest {
     private OffsetsFetched fetch() {
         TestProbe<OffsetsFetched> answer = kit.createTestProbe();
         group.tell(new GroupCommand.FetchOffsets(
-                GroupRequest.FetchOffsets.toGoOn(List.of(new TopicPartition("t", 0))), answer.getRef()));
+                GroupRequest.FetchOffsets.toResume(List.of(new TopicPartition("t", 0))), answer.getRef()));
         return answer.receiveMessage(PATIENCE);
     }
 }

@@ -258,7 +258,7 @@ public sealed interface GroupRequest {
          * A request without a member check, for a consumer that resumes from the offsets and needs stable ones
          * (KIP-447).
          */
-        public static FetchOffsets toGoOn(List<TopicPartition> partitions) {
+        public static FetchOffsets toResume(List<TopicPartition> partitions) {
             return new FetchOffsets(partitions, null, -1, true);
         }
     }

@@ -47,7 +47,7 @@ public final class ShareOffsets {
     }
 
     /** @param why set if the keeper did not answer; {@code state} is meaningless then */
-    public record Stand(
+    public record KeeperState(
             TopicIdPartition partition,
             State state,
             @Nullable Refusal why) {}
@@ -75,12 +75,12 @@ public final class ShareOffsets {
     }
 
     /** Reads the state of each partition, in the given order. Never fails. */
-    public CompletionStage<List<Stand>> read(String group, List<TopicIdPartition> partitions) {
+    public CompletionStage<List<KeeperState>> read(String group, List<TopicIdPartition> partitions) {
         return each(partitions, partition -> shares.get()
                 .<State>ask(new ShareKey(group, partition), ShareCommand.ReadState::new)
                 .handle((state, failure) -> failure == null
-                        ? new Stand(partition, state, null)
-                        : new Stand(partition, UNKNOWN, refusal(failure))));
+                        ? new KeeperState(partition, state, null)
+                        : new KeeperState(partition, UNKNOWN, refusal(failure))));
     }
 
     /**

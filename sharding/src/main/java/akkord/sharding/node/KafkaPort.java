@@ -41,9 +41,9 @@ final class KafkaPort {
         return () -> prepared.bind(node.listeners().ports()).thenApply(OpenPort::new);
     }
 
-    private static Inside inside(NodeParts node) {
+    private static NodeView inside(NodeParts node) {
         DoorContext context = node.context();
-        return new Inside(
+        return new NodeView(
                 context.nodeId(),
                 context.partitions(),
                 context.metadata(),
@@ -85,7 +85,7 @@ final class KafkaPort {
     }
 
     /** The node, as its Kafka door sees it. */
-    record Inside(
+    record NodeView(
             int nodeId,
             LocalPartitions partitions,
             MetadataCache metadata,

@@ -268,7 +268,7 @@ final class NodeStart {
                 actors,
                 broker,
                 effective,
-                new TransactionPlane.Inside(
+                new TransactionPlane.Dependencies(
                         settings.nodeId(), partitions.local(), cache, control.link(), groups.access(), events));
         groups.transactions(transactions.access());
         coordinators.set(transactions.access());

@@ -53,7 +53,7 @@ final class TransactionPlane {
     private final ActorSystem<?> system;
     private final BrokerSettings broker;
     private final Config config;
-    private final Inside inside;
+    private final Dependencies inside;
     private final MarkerWriter markers;
     private final FirstUse regions = new FirstUse(this::startRegions);
     private final TransactionLink link;
@@ -61,7 +61,7 @@ final class TransactionPlane {
     private final LongSupplier clock = SteadyTime::millis;
 
     /** The coordinators' dependencies on their node. */
-    record Inside(
+    record Dependencies(
             int nodeId,
             LocalPartitions partitions,
             MetadataCache metadata,
@@ -69,7 +69,7 @@ final class TransactionPlane {
             GroupAccess groups,
             ClusterEvents events) {}
 
-    TransactionPlane(ActorSystem<?> system, BrokerSettings broker, Config effective, Inside inside) {
+    TransactionPlane(ActorSystem<?> system, BrokerSettings broker, Config effective, Dependencies inside) {
         this.system = system;
         this.broker = broker;
         this.config = effective.getConfig("akkord.transaction");

@@ -1,7 +1,7 @@
 package akkord.protocol.net;
 
 import akkord.protocol.security.authentication.AuthenticationBounds;
-import akkord.protocol.security.authentication.Strangers;
+import akkord.protocol.security.authentication.UnauthenticatedConnections;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public final class PendingLogins {
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingLogins.class);
 
-    private final Strangers<Channel> strangers = new Strangers<>();
+    private final UnauthenticatedConnections<Channel> unauthenticated = new UnauthenticatedConnections<>();
 
     /** Registers a new connection. Run the returned task when it has logged in. */
     public Runnable enter(Channel channel, InetAddress address, AuthenticationBounds bounds) {
@@ -30,9 +30,9 @@ public final class PendingLogins {
                         TimeUnit.MILLISECONDS);
         Runnable leave = () -> {
             deadline.cancel(false);
-            strangers.remove(channel);
+            unauthenticated.remove(channel);
         };
-        Optional<Channel> displaced = strangers.add(channel, address, bounds.connectionsMax());
+        Optional<Channel> displaced = unauthenticated.add(channel, address, bounds.connectionsMax());
         channel.closeFuture().addListener(closed -> leave.run());
         displaced.ifPresent(
                 one -> close(one, "it has not logged in, and " + bounds.connectionsMax() + " others wait to"));

@@ -9,7 +9,7 @@ import akkord.protocol.door.kafka.follower.ReplicaFetchHandler;
 import akkord.protocol.door.kafka.group.GroupRequests;
 import akkord.protocol.door.kafka.handler.CurrentLeaders;
 import akkord.protocol.door.kafka.handler.Leaders;
-import akkord.protocol.door.kafka.handler.ShownChanges;
+import akkord.protocol.door.kafka.handler.MetadataWait;
 import akkord.protocol.door.kafka.produce.ProduceRequests;
 import akkord.protocol.door.kafka.rights.RequestRights;
 import akkord.protocol.door.kafka.security.SecurityRequests;
@@ -42,7 +42,7 @@ public final class RequestTable implements RequestKinds {
     public RequestTable(KafkaDoorContext context, Duration topicWaitMax) {
         Leaders leaders = new Leaders(context);
         CurrentLeaders current = new CurrentLeaders(context);
-        ShownChanges changes = new ShownChanges(context, topicWaitMax);
+        MetadataWait changes = new MetadataWait(context, topicWaitMax);
         ShareOffsets shareOffsets = new ShareOffsets(() -> context.groups().onThisNode(), context::shares);
         followers = new ReplicaFetchHandler(context, leaders, FetchRequests.fetches(context, leaders, current));
         Authorizer authorizer = AclAuthorizer.of(context.settings(), context.metadata());

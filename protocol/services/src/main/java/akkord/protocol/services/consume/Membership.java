@@ -197,7 +197,7 @@ final class Membership {
 
     /** Fetches the committed offsets, and those pending in open transactions. */
     CompletionStage<GroupReply.OffsetsFetched> committed(List<TopicPartition> partitions) {
-        GroupRequest.FetchOffsets fetch = GroupRequest.FetchOffsets.toGoOn(partitions);
+        GroupRequest.FetchOffsets fetch = GroupRequest.FetchOffsets.toResume(partitions);
         return ask(replyTo -> new GroupCommand.FetchOffsets(fetch, replyTo));
     }
 

@@ -148,15 +148,15 @@ public final class GroupsService implements Groups {
     }
 
     /** The offsets of a share group, without partitions whose start offset is not known. */
-    private List<GroupOffset> ofShares(List<ShareOffsets.Stand> stands) {
+    private List<GroupOffset> ofShares(List<ShareOffsets.KeeperState> keepers) {
         List<GroupOffset> offsets = new ArrayList<>();
-        for (ShareOffsets.Stand stand : stands) {
-            String topic = metadata.image().topicNames().get(stand.partition().topic());
-            if (topic == null || stand.state().startOffset() == ShareReply.State.NEVER_READ) continue;
+        for (ShareOffsets.KeeperState keeper : keepers) {
+            String topic = metadata.image().topicNames().get(keeper.partition().topic());
+            if (topic == null || keeper.state().startOffset() == ShareReply.State.NEVER_READ) continue;
             TopicPartition partition =
-                    new TopicPartition(topic, stand.partition().partition());
-            offsets.add(offset(partition, stand.state().startOffset())
-                    .setDone(stand.state().done())
+                    new TopicPartition(topic, keeper.partition().partition());
+            offsets.add(offset(partition, keeper.state().startOffset())
+                    .setDone(keeper.state().done())
                     .build());
         }
         return offsets;

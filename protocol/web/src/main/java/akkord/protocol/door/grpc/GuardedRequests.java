@@ -37,7 +37,7 @@ import java.util.concurrent.CompletionStage;
 final class GuardedRequests implements PortAccess {
     private static final String ENCODING = "grpc-encoding";
     /** The message size limit of the methods that take no credentials. */
-    private static final int STRANGERS_MESSAGE_BYTES_MAX = 4096;
+    private static final int UNAUTHENTICATED_MESSAGE_BYTES_MAX = 4096;
 
     /** Answered at once, also when the memory budget is used up. */
     private static final String HEALTH_CHECK = "grpc.health.v1.Health/Check";
@@ -93,7 +93,7 @@ final class GuardedRequests implements PortAccess {
                             .asRuntimeException());
         if (row.audience() == MethodRow.Audience.ANYBODY)
             return serve(
-                    request, method, services.client(RequestLogins.anonymous(request)), STRANGERS_MESSAGE_BYTES_MAX);
+                    request, method, services.client(RequestLogins.anonymous(request)), UNAUTHENTICATED_MESSAGE_BYTES_MAX);
         return authenticate(request)
                 .handle((caller, refused) -> refused == null
                         ? serve(request, method, caller, settings.messageBytesMax())

@@ -5,7 +5,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Failures;
-import akkord.protocol.door.kafka.handler.ShownChanges;
+import akkord.protocol.door.kafka.handler.MetadataWait;
 import java.util.List;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
@@ -17,9 +17,9 @@ import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsReso
 final class AlterConfigsHandler implements RequestHandler<AlterConfigsRequestData> {
 
     private final SettingContext context;
-    private final ShownChanges shown;
+    private final MetadataWait shown;
 
-    AlterConfigsHandler(SettingContext context, ShownChanges shown) {
+    AlterConfigsHandler(SettingContext context, MetadataWait shown) {
         this.context = context;
         this.shown = shown;
     }

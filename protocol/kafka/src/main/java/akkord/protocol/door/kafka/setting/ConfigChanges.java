@@ -8,7 +8,7 @@ import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.door.kafka.handler.ShownChanges;
+import akkord.protocol.door.kafka.handler.MetadataWait;
 import akkord.protocol.group.GroupName;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 final class ConfigChanges {
 
     private final SettingContext context;
-    private final ShownChanges shown;
+    private final MetadataWait shown;
     private final List<@Nullable Refusal> outcomes = new ArrayList<>();
     private final List<Integer> places = new ArrayList<>();
     private final List<ConfigChange> changes = new ArrayList<>();
     private final LoggerChanges loggers;
 
-    ConfigChanges(SettingContext context, ShownChanges shown) {
+    ConfigChanges(SettingContext context, MetadataWait shown) {
         this.context = context;
         this.shown = shown;
         this.loggers = new LoggerChanges(context.loggers());

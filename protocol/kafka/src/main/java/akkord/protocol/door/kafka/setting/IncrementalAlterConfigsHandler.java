@@ -7,7 +7,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Failures;
-import akkord.protocol.door.kafka.handler.ShownChanges;
+import akkord.protocol.door.kafka.handler.MetadataWait;
 import java.util.List;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
@@ -19,9 +19,9 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.Alter
 final class IncrementalAlterConfigsHandler implements RequestHandler<IncrementalAlterConfigsRequestData> {
 
     private final SettingContext context;
-    private final ShownChanges shown;
+    private final MetadataWait shown;
 
-    IncrementalAlterConfigsHandler(SettingContext context, ShownChanges shown) {
+    IncrementalAlterConfigsHandler(SettingContext context, MetadataWait shown) {
         this.context = context;
         this.shown = shown;
     }

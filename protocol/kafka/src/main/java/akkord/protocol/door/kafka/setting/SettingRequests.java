@@ -3,7 +3,7 @@ package akkord.protocol.door.kafka.setting;
 import static akkord.protocol.door.kafka.connection.RequestRow.Where.EVENT_LOOP;
 
 import akkord.protocol.door.kafka.connection.RequestRow;
-import akkord.protocol.door.kafka.handler.ShownChanges;
+import akkord.protocol.door.kafka.handler.MetadataWait;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -12,7 +12,7 @@ public final class SettingRequests {
 
     private SettingRequests() {}
 
-    public static List<RequestRow> rows(SettingContext context, ShownChanges changes) {
+    public static List<RequestRow> rows(SettingContext context, MetadataWait changes) {
         return List.of(
                 new RequestRow(ApiKeys.DESCRIBE_CONFIGS, 1, 4, EVENT_LOOP, new DescribeConfigsHandler(context)),
                 new RequestRow(ApiKeys.ALTER_CONFIGS, 0, 2, EVENT_LOOP, new AlterConfigsHandler(context, changes)),

@@ -15,7 +15,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.share.ShareOffsets;
-import akkord.protocol.share.ShareOffsets.Stand;
+import akkord.protocol.share.ShareOffsets.KeeperState;
 import akkord.protocol.share.ShareReply.State;
 import java.util.HashMap;
 import java.util.List;
@@ -74,10 +74,10 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
         Map<TopicIdPartition, DescribeShareGroupOffsetsResponsePartition> places = new HashMap<>();
         if (group.topics() == null) allKept(answer, known, image, places);
         else group.topics().forEach(topic -> answer.topics().add(named(topic, image, kept, places)));
-        return offsets.read(group.groupId(), List.copyOf(places.keySet())).thenApply(stands -> {
-            for (Stand stand : stands) {
-                DescribeShareGroupOffsetsResponsePartition place = places.get(stand.partition());
-                if (place != null) fillPartition(place, stand, image);
+        return offsets.read(group.groupId(), List.copyOf(places.keySet())).thenApply(keepers -> {
+            for (KeeperState keeper : keepers) {
+                DescribeShareGroupOffsetsResponsePartition place = places.get(keeper.partition());
+                if (place != null) fillPartition(place, keeper, image);
             }
             return answer;
         });
@@ -138,19 +138,19 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
                         .setErrorMessage("there is no such partition");
     }
 
-    private void fillPartition(DescribeShareGroupOffsetsResponsePartition place, Stand stand, MetadataImage image) {
-        place.setStartOffset(stand.state().startOffset()).setLag(NOT_KNOWN);
-        if (stand.why() != null) {
-            place.setErrorCode(Coordinators.code(stand.why()))
-                    .setErrorMessage(stand.why().message());
+    private void fillPartition(DescribeShareGroupOffsetsResponsePartition place, KeeperState keeper, MetadataImage image) {
+        place.setStartOffset(keeper.state().startOffset()).setLag(NOT_KNOWN);
+        if (keeper.why() != null) {
+            place.setErrorCode(Coordinators.code(keeper.why()))
+                    .setErrorMessage(keeper.why().message());
             return;
         }
-        TopicImage topic = image.topic(stand.partition().topic()).orElse(null);
-        int number = stand.partition().partition();
+        TopicImage topic = image.topic(keeper.partition().topic()).orElse(null);
+        int number = keeper.partition().partition();
         if (topic == null || number >= topic.partitions().size()) return;
-        if (stand.state().startOffset() == State.NEVER_READ) return;
+        if (keeper.state().startOffset() == State.NEVER_READ) return;
         place.setLeaderEpoch(topic.partitions().get(number).leaderEpoch())
-                .setLag(lag(stand.state(), new TopicPartition(topic.name(), number), topic.id()));
+                .setLag(lag(keeper.state(), new TopicPartition(topic.name(), number), topic.id()));
     }
 
     /** The lag by the local replica's high watermark; unknown without a local replica. */

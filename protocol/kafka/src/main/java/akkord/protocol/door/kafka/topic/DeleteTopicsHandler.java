@@ -10,7 +10,7 @@ import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Failures;
 import akkord.protocol.door.kafka.handler.Ids;
-import akkord.protocol.door.kafka.handler.ShownChanges;
+import akkord.protocol.door.kafka.handler.MetadataWait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +29,9 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequestDat
     private static final int DISABLED_ERROR_FROM = 3;
 
     private final TopicContext context;
-    private final ShownChanges changes;
+    private final MetadataWait changes;
 
-    DeleteTopicsHandler(TopicContext context, ShownChanges changes) {
+    DeleteTopicsHandler(TopicContext context, MetadataWait changes) {
         this.context = context;
         this.changes = changes;
     }

@@ -4,7 +4,7 @@ import static akkord.protocol.door.kafka.connection.RequestRow.Where.EVENT_LOOP;
 
 import akkord.protocol.door.kafka.connection.RequestRow;
 import akkord.protocol.door.kafka.handler.Leaders;
-import akkord.protocol.door.kafka.handler.ShownChanges;
+import akkord.protocol.door.kafka.handler.MetadataWait;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -15,7 +15,7 @@ public final class TopicRequests {
     private TopicRequests() {}
 
     /** @param waitMax how long a client is kept waiting until topics it made serve */
-    public static List<RequestRow> rows(TopicContext context, Leaders leaders, ShownChanges changes, Duration waitMax) {
+    public static List<RequestRow> rows(TopicContext context, Leaders leaders, MetadataWait changes, Duration waitMax) {
         TopicReadiness readiness = new TopicReadiness(context, leaders, waitMax);
         TopicDescriptions topics = new TopicDescriptions(leaders);
         AutoCreation autoCreation = new AutoCreation(context, readiness);

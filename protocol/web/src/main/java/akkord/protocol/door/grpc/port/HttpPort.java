@@ -27,7 +27,7 @@ import akka.util.ByteString;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.quota.QuotaLedger;
-import akkord.protocol.security.authentication.Strangers;
+import akkord.protocol.security.authentication.UnauthenticatedConnections;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -60,12 +60,12 @@ public final class HttpPort {
 
     private final ActorSystem system;
     private final MemoryBudget memory;
-    private final Strangers<PortConnection> surplus = new Strangers<>();
+    private final UnauthenticatedConnections<PortConnection> surplus = new UnauthenticatedConnections<>();
     private final ServerSettings server;
     private final PortSettings settings;
     private final Protection protection;
     private final HttpEngines engines;
-    private final Strangers<PortConnection> strangers = new Strangers<>();
+    private final UnauthenticatedConnections<PortConnection> unauthenticated = new UnauthenticatedConnections<>();
     private final AtomicInteger open = new AtomicInteger();
 
     /**
@@ -158,7 +158,7 @@ public final class HttpPort {
             network = network.mapAsync(1, connection::admit).filter(bytes -> !connection.isClosed());
         network = network.mapAsync(1, connection::whenReadable);
         if (protection.asksForCredentials() || engine != null) addStranger(connection);
-        connection.whenAuthenticated().thenRun(() -> strangers.remove(connection));
+        connection.whenAuthenticated().thenRun(() -> unauthenticated.remove(connection));
         BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
                 engine == null ? unencrypted() : encrypted(connection, engine, delay);
         return engines.serve(
@@ -175,7 +175,7 @@ public final class HttpPort {
                 .handle((done, broken) -> {
                     connection.ended();
                     surplus.remove(connection);
-                    strangers.remove(connection);
+                    unauthenticated.remove(connection);
                     return Done.done();
                 });
     }
@@ -198,7 +198,7 @@ public final class HttpPort {
 
     private void addStranger(PortConnection connection) {
         int max = settings.unauthenticatedConnectionsMax();
-        strangers
+        unauthenticated
                 .add(connection, connection.address(), max)
                 .ifPresent(one -> one.close("more than " + max + " connections have not authenticated"));
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * client of a burst stay long enough to log in; evicting the newest would let idle connections lock out other clients
  * at the same address. Thread-safe.
  */
-public final class Strangers<C> {
+public final class UnauthenticatedConnections<C> {
     private final Map<C, InetAddress> oldestFirst = new LinkedHashMap<>();
     private final Map<InetAddress, Integer> counts = new HashMap<>();
 

@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections are numbers, in the order in which they come. */
-class StrangersTest {
+class UnauthenticatedConnectionsTest {
     private static final int PLACES = 20;
 
-    private final Strangers<Integer> strangers = new Strangers<>();
+    private final UnauthenticatedConnections<Integer> strangers = new UnauthenticatedConnections<>();
     private final List<Integer> closed = new ArrayList<>();
 
     @ParameterizedTest

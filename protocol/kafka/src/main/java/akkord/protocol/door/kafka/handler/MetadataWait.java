@@ -9,13 +9,13 @@ import java.util.concurrent.CompletionStage;
  * Delays the response to a change until this node's metadata includes it. The controller's reply and the metadata
  * update arrive separately, and the client's next request to this node must not see the old state.
  */
-public final class ShownChanges {
+public final class MetadataWait {
 
     private final NodeState context;
     private final Duration atMost;
 
     /** @param atMost how long to wait for the metadata update before responding anyway */
-    public ShownChanges(NodeState context, Duration atMost) {
+    public MetadataWait(NodeState context, Duration atMost) {
         this.context = context;
         this.atMost = atMost;
     }
