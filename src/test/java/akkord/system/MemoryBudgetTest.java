@@ -61,7 +61,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Two nodes with heaps of 128 MB. Valid requests ask the first one for several times that; a node ends when its heap is full. */
 @Tag("faults")

@@ -14,7 +14,6 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Fetch;
-import akkord.protocol.grpc.v1.FetchClient;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
@@ -24,8 +23,6 @@ import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
-import akkord.protocol.services.access.PeerClients;
-import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
@@ -58,7 +55,12 @@ public final class RemoteFetch implements Fetch {
     private record Part(@Nullable NodeImage leader, Fetch node, FetchRequest request) {}
 
     /** @param peers the fetch service of another node */
-    public RemoteFetch(ActorSystem<?> system, Function<NodeImage, Fetch> peers, MetadataCache metadata, LocalLeaders led, FetchSettings settings) {
+    public RemoteFetch(
+            ActorSystem<?> system,
+            Function<NodeImage, Fetch> peers,
+            MetadataCache metadata,
+            LocalLeaders led,
+            FetchSettings settings) {
         this.watch = new LeaderWatch(metadata, led, system.executionContext());
         this.led = led;
         this.settings = settings;
@@ -283,8 +285,8 @@ public final class RemoteFetch implements Fetch {
         // A request without partitions is for this node to refuse.
         if (byNode.isEmpty()) return List.of(new Part(null, here, request));
         List<Part> parts = new ArrayList<>();
-        byNode.forEach((leader, share) -> parts.add(
-                new Part(leader.orElse(null), leader.map(peers).orElse(here), share.build())));
+        byNode.forEach((leader, share) ->
+                parts.add(new Part(leader.orElse(null), leader.map(peers).orElse(here), share.build())));
         return parts;
     }
 

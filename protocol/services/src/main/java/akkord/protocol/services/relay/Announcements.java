@@ -7,11 +7,11 @@ import akka.stream.stage.AbstractOutHandler;
 import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.FoundRecord;
 import akkord.protocol.grpc.v1.RelayRequest;
 import akkord.protocol.grpc.v1.RelayResponse;
-import akkord.protocol.domain.ErrorCode;
-import akkord.protocol.domain.RefusedException;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
@@ -55,7 +55,8 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
 
     private final class Logic extends GraphStageLogic {
         private final AsyncCallback<Throwable> failure = createAsyncCallback(this::failStage);
-        private final MemoryAccount account = memory.open(Pool.IN_FLIGHT, () -> failure.invoke(MemoryAccount.refusal()));
+        private final MemoryAccount account =
+                memory.open(Pool.IN_FLIGHT, () -> failure.invoke(MemoryAccount.refusal()));
         private long unannouncedBytes;
         private @Nullable RelayResponse held;
         private boolean isReserved;
@@ -83,7 +84,8 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
 
                 @Override
                 public void onUpstreamFinish() {
-                    failStage(new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "the requests of the relayed read have ended; retry"));
+                    failStage(new RefusedException(
+                            ErrorCode.LEADER_NOT_AVAILABLE, "the requests of the relayed read have ended; retry"));
                 }
             });
             setHandler(shape.out(), new AbstractOutHandler() {
@@ -111,7 +113,9 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
             held = response;
             account.set(weight / 2);
             account.awaitClient();
-            push(shape.out(), RelayResponse.newBuilder().setAnnouncedBytes(weight).build());
+            push(
+                    shape.out(),
+                    RelayResponse.newBuilder().setAnnouncedBytes(weight).build());
         }
 
         private void sendHeld() {

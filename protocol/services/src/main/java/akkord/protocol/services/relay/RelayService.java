@@ -38,7 +38,8 @@ public final class RelayService implements Relay {
 
     private Source<RelayResponse, NotUsed> responses(RelayRequest request) {
         return switch (request.getStepCase()) {
-            case FETCH -> Source.completionStage(fetch.fetch(request.getFetch())).map(RelayService::fetched);
+            case FETCH ->
+                Source.completionStage(fetch.fetch(request.getFetch())).map(RelayService::fetched);
             case FETCH_STREAM -> fetch.fetchStream(request.getFetchStream()).map(RelayService::fetched);
             case QUERY ->
                 query.query(request.getQuery())

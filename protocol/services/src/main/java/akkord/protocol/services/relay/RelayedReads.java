@@ -5,6 +5,8 @@ import akka.actor.typed.ActorSystem;
 import akka.stream.BoundedSourceQueue;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
@@ -14,8 +16,6 @@ import akkord.protocol.grpc.v1.QueryResponse;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.RelayRequest;
 import akkord.protocol.grpc.v1.RelayResponse;
-import akkord.protocol.domain.ErrorCode;
-import akkord.protocol.domain.RefusedException;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
@@ -46,7 +46,8 @@ public final class RelayedReads implements Fetch, Query {
         return read(RelayRequest.newBuilder().setFetch(request).build())
                 .map(RelayResponse::getFetched)
                 .runWith(Sink.headOption(), system)
-.thenApply(response -> response.orElseThrow(() -> new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "the leader ended the call without a response; retry")));
+                .thenApply(response -> response.orElseThrow(() -> new RefusedException(
+                        ErrorCode.LEADER_NOT_AVAILABLE, "the leader ended the call without a response; retry")));
     }
 
     @Override
@@ -60,7 +61,8 @@ public final class RelayedReads implements Fetch, Query {
     }
 
     private Source<RelayResponse, NotUsed> read(RelayRequest first) {
-        return Source.lazySource(() -> new Call().responses(first)).mapMaterializedValue(ignored -> NotUsed.getInstance());
+        return Source.lazySource(() -> new Call().responses(first))
+                .mapMaterializedValue(ignored -> NotUsed.getInstance());
     }
 
     private final class Call {

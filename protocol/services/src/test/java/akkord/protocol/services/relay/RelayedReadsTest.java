@@ -49,7 +49,8 @@ class RelayedReadsTest {
         MemoryAccount others = forwarder.open(Pool.RELAYED);
         others.set(forwarder.limits().max(Pool.RELAYED));
 
-        CompletionStage<FetchResponse> response = reads(List.of(fetched(LARGE_BYTES))).fetch(REQUEST);
+        CompletionStage<FetchResponse> response =
+                reads(List.of(fetched(LARGE_BYTES))).fetch(REQUEST);
 
         eventually(() -> assertThat(forwarder.usage()).anyMatch(pool -> pool.waiting() == 1));
         assertThat(sent).singleElement().matches(only -> only.getAnnouncedBytes() > 2L * LARGE_BYTES);
@@ -83,7 +84,8 @@ class RelayedReadsTest {
     void aQueryIsAnnouncedLikeAFetch() throws Exception {
         QueryResponse.Builder found = QueryResponse.newBuilder();
         found.addRecordsBuilder().getRecordBuilder().setValue(ByteString.copyFrom(new byte[LARGE_BYTES]));
-        RelayedReads reads = over(new RelayService(serving(List.of()), request -> Source.single(found.build()), leader));
+        RelayedReads reads =
+                over(new RelayService(serving(List.of()), request -> Source.single(found.build()), leader));
 
         assertThat(await(reads.query(QueryRequest.getDefaultInstance()).runWith(Sink.seq(), KIT.system())))
                 .containsExactly(found.build());

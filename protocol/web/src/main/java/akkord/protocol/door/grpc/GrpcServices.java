@@ -24,14 +24,14 @@ import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.ProducerHandlerFactory;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryHandlerFactory;
+import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.RelayHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
-import akkord.protocol.grpc.v1.Relay;
-import akkord.protocol.grpc.v1.RelayHandlerFactory;
 import java.util.List;
 
 /** The table of the services that the gRPC door serves. {@code NodeServices} has their implementations. */

@@ -93,7 +93,10 @@ final class GuardedRequests implements PortAccess {
                             .asRuntimeException());
         if (row.audience() == MethodRow.Audience.ANYBODY)
             return serve(
-                    request, method, services.client(RequestLogins.anonymous(request)), UNAUTHENTICATED_MESSAGE_BYTES_MAX);
+                    request,
+                    method,
+                    services.client(RequestLogins.anonymous(request)),
+                    UNAUTHENTICATED_MESSAGE_BYTES_MAX);
         return authenticate(request)
                 .handle((caller, refused) -> refused == null
                         ? serve(request, method, caller, settings.messageBytesMax())

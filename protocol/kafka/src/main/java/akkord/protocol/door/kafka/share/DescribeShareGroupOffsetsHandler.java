@@ -138,7 +138,8 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
                         .setErrorMessage("there is no such partition");
     }
 
-    private void fillPartition(DescribeShareGroupOffsetsResponsePartition place, KeeperState keeper, MetadataImage image) {
+    private void fillPartition(
+            DescribeShareGroupOffsetsResponsePartition place, KeeperState keeper, MetadataImage image) {
         place.setStartOffset(keeper.state().startOffset()).setLag(NOT_KNOWN);
         if (keeper.why() != null) {
             place.setErrorCode(Coordinators.code(keeper.why()))
