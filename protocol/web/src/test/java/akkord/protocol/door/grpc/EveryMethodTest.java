@@ -159,6 +159,7 @@ class EveryMethodTest {
                 "Fetch/Fetch",
                 "Fetch/FetchStream",
                 "Query/Query",
+                "Relay/Read",
                 "Consumer/Consume",
                 "Transactions/ListOpen",
                 "Monitor/MeasurePositions");
