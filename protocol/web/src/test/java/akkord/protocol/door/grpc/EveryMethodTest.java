@@ -163,6 +163,7 @@ class EveryMethodTest {
                 "Fetch/Fetch",
                 "Fetch/FetchStream",
                 "Query/Query",
+                "Relay/Read",
                 "Consumer/Consume",
                 "Transactions/ListOpen",
                 "Monitor/MeasurePositions");
