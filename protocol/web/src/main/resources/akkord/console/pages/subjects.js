@@ -59,7 +59,7 @@ export function Registration({ subject, from }) {
           </select>
         <//>
       </div>
-      <${Field} label="Schema"><textarea name="schema" rows="14" spellcheck="false" required defaultValue=${from?.text} /><//>
+      <${Field} label="Schema"><textarea name="schema" rows="9" spellcheck="false" required defaultValue=${from?.text} /><//>
       <${Field} label="References" hint="name=subject:version, one a line">
         <textarea name="references" rows="2" spellcheck="false" defaultValue=${from?.references.map(referenceText).join('\n')} />
       <//>
