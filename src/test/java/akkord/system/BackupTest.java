@@ -289,7 +289,10 @@ class BackupTest {
         node.run("restore", backup, "--replication-factor=2").refused();
         node.run("restore", backup, "--dry-run").succeeded();
 
-        Path records = folder.resolve("records").toFile().listFiles()[0].toPath();
+        Path records = folder.resolve("records")
+                .toFile()
+                .listFiles((parent, name) -> name.endsWith(".log"))[0]
+                .toPath();
         for (Path file : List.of(records, folder.resolve("manifest"))) {
             byte[] bytes = Files.readAllBytes(file);
             bytes[7] ^= 1;
