@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -68,6 +69,9 @@ public final class LocalCommand implements Callable<Integer> {
             paramLabel = "PORT",
             description = "Node 1's port for the other nodes (default: 25520).")
     private int clusterPort = 25520;
+
+    @Mixin
+    private final ProtocolOptions protocols = new ProtocolOptions();
 
     @Option(
             names = "--config",
@@ -146,6 +150,7 @@ public final class LocalCommand implements Callable<Integer> {
         command.addAll(List.of("--kafka-port", "" + (kafkaPort + number - 1)));
         command.addAll(List.of("--grpc-port", "" + (grpcPort + number - 1)));
         command.addAll(List.of("--cluster-port", "" + (clusterPort + number - 1)));
+        command.addAll(protocols.flags(number - 1));
         if (config != null)
             command.addAll(List.of("--config", config.toAbsolutePath().toString()));
         if (number > 1) command.addAll(List.of("--join", "127.0.0.1:" + clusterPort));

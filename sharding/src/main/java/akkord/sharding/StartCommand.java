@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code akkord start}: runs a node in this process until it is stopped. */
@@ -69,6 +70,9 @@ public final class StartCommand implements Callable<Integer> {
 
     @Option(names = "--cluster-port", paramLabel = "PORT", description = "The port the nodes use among themselves.")
     private @Nullable String clusterPort;
+
+    @Mixin
+    private final ProtocolOptions protocols = new ProtocolOptions();
 
     @Option(names = "--join", paramLabel = "HOST:PORT,...", description = "Nodes of a cluster to join.")
     private @Nullable String join;
@@ -136,6 +140,7 @@ public final class StartCommand implements Callable<Integer> {
         flag(all, "akkord.kafka.port", kafkaPort, "--kafka-port");
         flag(all, "akkord.grpc.port", grpcPort, "--grpc-port");
         flag(all, "akkord.cluster.port", clusterPort, "--cluster-port");
+        all.addAll(protocols.overrides());
         flag(all, "akkord.cluster.join", join, "--join");
         return all;
     }

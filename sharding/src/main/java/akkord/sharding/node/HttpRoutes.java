@@ -8,6 +8,7 @@ import akkord.protocol.door.http.HealthRoutes;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpDoor;
 import akkord.protocol.door.http.Route;
+import akkord.protocol.door.http.WebSocketRoutes;
 import akkord.protocol.door.http.console.ConsoleRoutes;
 import akkord.protocol.door.http.consumer.ConsumerRoutes;
 import akkord.protocol.door.http.follow.FollowRoutes;
@@ -66,6 +67,7 @@ final class HttpRoutes {
         routes.addAll(TopicRoutes.all());
         routes.addAll(new ProduceRoutes(bodies).all());
         routes.addAll(new FollowRoutes(bodies).all());
+        routes.addAll(new WebSocketRoutes(context).all(services.webSockets()));
         ConsumerRoutes consumers = new ConsumerRoutes(context, held, TopicRegex::names);
         // After this step the node no longer sends requests to group coordinators.
         NodeStop.at(context.system(), NodeStop.Step.HAND_OVER, "HTTP consumers", consumers::close);

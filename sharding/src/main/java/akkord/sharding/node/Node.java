@@ -8,6 +8,7 @@ import akkord.protocol.services.node.DoorRow;
 import akkord.sharding.data.DataFolders;
 import akkord.sharding.settings.HostPort;
 import akkord.sharding.settings.NodeSettings;
+import akkord.sharding.settings.OptionalProtocol;
 import com.typesafe.config.Config;
 import java.time.Clock;
 import java.time.Duration;
@@ -54,8 +55,10 @@ public final class Node {
     /** The one line that says that the node serves, and where. */
     public String readyLine(Duration sinceStart) {
         String host = HostPort.bracketed(settings.advertisedHost());
+        StringBuilder optional = new StringBuilder();
+        addresses.optionalPorts().forEach((protocol, port) -> optional.append(", " + protocol.key() + " " + host + ":" + port));
         return "akkord: node " + settings.nodeId() + " ready, grpc " + host + ":" + addresses.grpcPort() + ", kafka "
-                + host + ":" + addresses.kafkaPort() + ", cluster " + host + ":" + addresses.clusterPort() + ", data "
+                + host + ":" + addresses.kafkaPort() + ", cluster " + host + ":" + addresses.clusterPort() + optional + ", data "
                 + folders.path() + ", started in "
                 + sinceStart.toMillis() + " ms";
     }
@@ -70,6 +73,11 @@ public final class Node {
 
     public int clusterPort() {
         return addresses.clusterPort();
+    }
+
+    /** The port of an optional protocol that is on. */
+    public int port(OptionalProtocol protocol) {
+        return addresses.port(protocol);
     }
 
     /**
@@ -111,6 +119,6 @@ public final class Node {
 
     /** The node's settings, with the ports actually bound. */
     NodeSettings settings() {
-        return settings.withPorts(addresses.kafkaPort(), addresses.grpcPort(), addresses.clusterPort());
+        return settings.withPorts(addresses.kafkaPort(), addresses.grpcPort(), addresses.clusterPort(), addresses.optionalPorts());
     }
 }

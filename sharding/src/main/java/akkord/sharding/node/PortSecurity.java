@@ -108,7 +108,10 @@ final class PortSecurity {
                 open.add("the listener " + port.security().name() + " ("
                         + port.address().getPort() + ")");
         if (isExposed(listeners.ports().get(0))) {
-            if (!security.grpc().authenticates()) open.add("the gRPC port (" + addresses.grpcPort() + ")");
+            if (!security.grpc().authenticates()) {
+                open.add("the gRPC port (" + addresses.grpcPort() + ")");
+                addresses.optionalPorts().forEach((protocol, port) -> open.add(protocol.portName() + " (" + port + ")"));
+            }
             if (security.secret().isEmpty())
                 open.add("the cluster port (" + addresses.clusterPort() + ", which " + SECRET_FILE + " closes)");
         }

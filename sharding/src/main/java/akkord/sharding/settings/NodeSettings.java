@@ -3,6 +3,7 @@ package akkord.sharding.settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataFolders further folders, for records only
  * @param host the address that the listeners bind to
  * @param advertisedHost the address given to clients and other nodes
+ * @param optionalPorts the ports of the optional protocols that are on
  * @param roles this node's roles in the cluster, such as {@code controller}
  * @param flushBeforeAck {@code akkord.durability = disk}
  */
@@ -26,6 +28,7 @@ public record NodeSettings(
         int kafkaPort,
         int grpcPort,
         int clusterPort,
+        Map<OptionalProtocol, Integer> optionalPorts,
         List<HostPort> join,
         List<String> roles,
         Joining joining,
@@ -72,8 +75,8 @@ public record NodeSettings(
     }
 
     /** A copy with these ports. */
-    public NodeSettings withPorts(int kafka, int grpc, int cluster) {
-        return with(kafka, grpc, cluster, joining);
+    public NodeSettings withPorts(int kafka, int grpc, int cluster, Map<OptionalProtocol, Integer> optional) {
+        return with(kafka, grpc, cluster, optional, joining);
     }
 
     /** A copy with this timeout for finding the cluster. */
@@ -82,6 +85,7 @@ public record NodeSettings(
                 kafkaPort,
                 grpcPort,
                 clusterPort,
+                optionalPorts,
                 new Joining(
                         timeout,
                         joining.takenInWithin,
@@ -92,7 +96,7 @@ public record NodeSettings(
                         joining.voterCheckInterval));
     }
 
-    private NodeSettings with(int kafka, int grpc, int cluster, Joining finding) {
+    private NodeSettings with(int kafka, int grpc, int cluster, Map<OptionalProtocol, Integer> optional, Joining finding) {
         return new NodeSettings(
                 nodeId,
                 dataFolder,
@@ -105,6 +109,7 @@ public record NodeSettings(
                 kafka,
                 grpc,
                 cluster,
+                optional,
                 join,
                 roles,
                 finding,

@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Turns the checked block {@code akkord} into {@link NodeSettings}, with a sentence for each value out of range. */
@@ -84,6 +86,7 @@ public final class SettingsReader {
                 port("akkord.kafka.port"),
                 port("akkord.grpc.port"),
                 port("akkord.cluster.port"),
+                optionalPorts(),
                 each("akkord.cluster.join", HostPort::parse),
                 each("akkord.cluster.roles", SettingsReader::role),
                 joining(),
@@ -129,6 +132,22 @@ public final class SettingsReader {
             problems.add("akkord.advertised-host must be set: this machine has no name that others could use");
             return host;
         }
+    }
+
+    private Map<OptionalProtocol, Integer> optionalPorts() {
+        Map<OptionalProtocol, Integer> ports = new EnumMap<>(OptionalProtocol.class);
+        for (OptionalProtocol protocol : OptionalProtocol.values()) {
+            String key = protocol.setting();
+            String text = config.getString(key).strip();
+            if (text.isEmpty()) {
+                if (config.getBoolean(OptionalProtocol.ALL_SETTING)) ports.put(protocol, protocol.usualPort());
+            } else if (text.matches("\\d{1,5}") && Integer.parseInt(text) <= PORT_MAX) {
+                ports.put(protocol, Integer.parseInt(text));
+            } else if (!text.equals(OptionalProtocol.OFF)) {
+                problems.add(key + " must be between 0 and " + PORT_MAX + ", or off, not " + text + where(key));
+            }
+        }
+        return ports;
     }
 
     private int port(String key) {

@@ -12,6 +12,8 @@ public enum Pool {
     HTTP_CONNECTIONS(Area.HEAP, 10),
     /** Open connections of the Kafka port. */
     KAFKA_CONNECTIONS(Area.HEAP, 8),
+    /** Open connections of the optional protocols, such as STOMP. */
+    DOOR_CONNECTIONS(Area.HEAP, 10),
     /** The fixed cost of open calls and streams. */
     CALLS(Area.HEAP, 6),
     /** Request data that HTTP/2 has received and the call has not read. */
@@ -30,6 +32,8 @@ public enum Pool {
     KAFKA_RECEIVING(Area.DIRECT, 8),
     /** Complete Kafka requests and unsent responses. */
     KAFKA_IN_FLIGHT(Area.DIRECT, 16),
+    /** Frames of the optional protocols that their sockets have not taken yet. */
+    DOOR_UNSENT(Area.DIRECT, 8),
     /** Fetch responses that this node's followers have not written yet. Never waits for clients. */
     REPLICATION(Area.DIRECT, 6);
 

@@ -7,10 +7,7 @@ import akkord.protocol.net.ConnectionCounts;
 import akkord.protocol.net.Transport;
 import com.typesafe.config.Config;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The door's limits. Those that Kafka also has come from the block {@code broker}, the rest from {@code akkord.kafka}.
@@ -43,7 +40,7 @@ public record KafkaDoorSettings(
                 broker.integer("socket.listen.backlog.size"),
                 broker.integer("socket.send.buffer.bytes"),
                 broker.integer("socket.receive.buffer.bytes"),
-                () -> counts(now.get()),
+                () -> ConnectionCounts.of(now.get()),
                 own.getBytes("partial-request-bytes-max"),
                 own.getDuration("partial-request-stalled-after"),
                 own.getBytes("unsent-answer-bytes-max"),
@@ -55,26 +52,5 @@ public record KafkaDoorSettings(
                 own.getInt("workers"),
                 own.getInt("workers-waiting-max"),
                 own.getDuration("topic-wait-max"));
-    }
-
-    private static ConnectionCounts counts(BrokerSettings broker) {
-        return new ConnectionCounts(
-                broker.integer("max.connections"),
-                broker.integer("max.connections.per.ip"),
-                overrides(broker.text("max.connections.per.ip.overrides")));
-    }
-
-    /** Parses comma-separated {@code address:count} pairs and skips malformed ones. */
-    private static Map<String, Integer> overrides(@Nullable String text) {
-        Map<String, Integer> counts = new HashMap<>();
-        if (text == null) return counts;
-        for (String pair : text.split(",", -1)) {
-            int colon = pair.lastIndexOf(':');
-            if (colon > 0 && pair.substring(colon + 1).strip().matches("\\d{1,9}"))
-                counts.put(
-                        pair.substring(0, colon).strip(),
-                        Integer.parseInt(pair.substring(colon + 1).strip()));
-        }
-        return counts;
     }
 }

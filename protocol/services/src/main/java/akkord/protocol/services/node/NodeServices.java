@@ -75,9 +75,11 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.websocket.WebSocketEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -97,6 +99,7 @@ public final class NodeServices {
     private final GuardedServices guarded;
     private final Clients clients;
     private final HealthService health;
+    private final List<WebSocketEndpoint> webSockets = new CopyOnWriteArrayList<>();
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
 
@@ -173,6 +176,15 @@ public final class NodeServices {
     /** TLS, the authorizer and the quotas, for a door's sockets. */
     public DoorSecurity security() {
         return security;
+    }
+
+    /** Has the HTTP port serve a door's protocol over WebSocket. Call it while the door is prepared, before any door opens. */
+    public void addWebSocket(WebSocketEndpoint endpoint) {
+        webSockets.add(endpoint);
+    }
+
+    public List<WebSocketEndpoint> webSockets() {
+        return List.copyOf(webSockets);
     }
 
     public HealthService health() {

@@ -85,6 +85,10 @@ public final class PortConnection {
                 .orElseThrow(() -> new IllegalArgumentException("the request has not come through the gRPC port"));
     }
 
+    public InetSocketAddress remote() {
+        return remote;
+    }
+
     public InetAddress address() {
         return remote.getAddress();
     }
@@ -245,6 +249,11 @@ public final class PortConnection {
         StreamTcpException end = new StreamTcpException(why);
         plug.abort(end);
         return end;
+    }
+
+    /** Closes the connection at once and logs why. For a WebSocket whose client does not take its last messages. */
+    public void abort(String why) {
+        if (!ended) close(why);
     }
 
     /** Whether {@link #close} was called, so that further input must be dropped. */

@@ -1,0 +1,208 @@
+package akkord.protocol.net;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import akkord.protocol.websocket.WebSocketPeer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection of a {@link DoorListener}: a socket or a WebSocket. The door reads and writes plain bytes on its channel, and
+ * delivers only while the channel is writable. Event loop only, except for {@link #executor} and {@link #abort}.
+ */
+public final class DoorConnection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DoorConnection.class);
+    private static final String STALLED = "it has stalled while other clients wait for memory (akkord.memory.stalled-after)";
+
+    private final Channel channel;
+    private final DoorPort port;
+    private final Duration closeTimeout;
+    private final @Nullable ChannelTls tls;
+    private final @Nullable WebSocketPeer webSocket;
+    private final InetSocketAddress remote;
+    private final Set<Object> pauses = new HashSet<>(2);
+    private final Mute mute;
+    private final IncomingFrame incoming;
+    private @Nullable SslHandler encryption;
+    private Runnable onLoggedIn = () -> {};
+    private Runnable onStop = this::close;
+    private boolean isClosing;
+
+    DoorConnection(
+            Channel channel,
+            DoorPort port,
+            Duration closeTimeout,
+            @Nullable ChannelTls tls,
+            @Nullable WebSocketPeer webSocket) {
+        this.channel = channel;
+        this.port = port;
+        this.closeTimeout = closeTimeout;
+        this.tls = tls;
+        this.webSocket = webSocket;
+        remote = (InetSocketAddress) channel.remoteAddress();
+        mute = new Mute(channel, () -> setPaused(Mute.class, false));
+        incoming = new IncomingFrame(
+                port.memory(), executor(), waits -> setPaused(IncomingFrame.class, waits), () -> abort(STALLED));
+        channel.closeFuture().addListener(closed -> {
+            mute.lift();
+            incoming.close();
+        });
+    }
+
+    void start(Runnable leavePendingLogins) {
+        onLoggedIn = leavePendingLogins;
+        channel.pipeline().addFirst(new UnsentBytes(port.memory(), () -> abort(STALLED), this::abort));
+        channel.pipeline().addLast(new Input());
+    }
+
+    public Channel channel() {
+        return channel;
+    }
+
+    /** Runs tasks on the connection's event loop, and drops them once the node has stopped it. */
+    public Executor executor() {
+        return task -> {
+            try {
+                channel.eventLoop().execute(task);
+            } catch (RejectedExecutionException stopped) {
+                LOG.debug("a task of the connection of {} came after the stop", remote);
+            }
+        };
+    }
+
+    public InetAddress address() {
+        return remote.getAddress();
+    }
+
+    /** For the login. Call it after the client's first bytes, when the handshake is complete. */
+    public Optional<SSLSession> tls() {
+        if (webSocket != null) return webSocket.tls();
+        return Optional.ofNullable(encryption).map(handler -> handler.engine().getSession());
+    }
+
+    /** Whether the listener has TLS, so that the client must not log in before {@link #startTls}. */
+    public boolean requiresTls() {
+        return tls != null;
+    }
+
+    /** Encrypts everything that is written or read from now on. Only for {@link DoorListener#bindWithStartTls}. */
+    public void startTls() {
+        encryption = Objects.requireNonNull(tls, "the listener has no TLS").server(channel.alloc());
+        encryption.handshakeFuture().addListener(done -> {
+            if (!done.isSuccess()) abort("TLS failed: " + ChannelTls.reason(done.cause()));
+        });
+        channel.pipeline().addFirst(encryption);
+    }
+
+    /** Ends the deadline of the login. */
+    public void loggedIn() {
+        onLoggedIn.run();
+        if (webSocket != null) webSocket.onLoggedIn().run();
+    }
+
+    /** {@code action} runs when the node stops. It finishes the requests in flight and calls {@link #close}, which is the default. */
+    public void onStop(Runnable action) {
+        onStop = action;
+    }
+
+    void stop() {
+        executor().execute(() -> onStop.run());
+    }
+
+    /** The socket is not read while any reason is set. Bytes that were read already may still arrive. */
+    public void setPaused(Object reason, boolean isPaused) {
+        if (isPaused ? pauses.add(reason) : pauses.remove(reason))
+            channel.config().setAutoRead(isClosing || pauses.isEmpty());
+    }
+
+    /** While the node does not read, a missing heartbeat is not the client's fault. */
+    public boolean isPaused() {
+        return !pauses.isEmpty();
+    }
+
+    void pauseFor(long nanos) {
+        mute.atLeastFor(nanos);
+        setPaused(Mute.class, mute.isOn());
+    }
+
+    /**
+     * Counts the incomplete frame that the door's decoder holds. The socket is not read until the memory budget has room for it.
+     *
+     * @param bytes the frame's whole size, or its greatest possible size if that is unknown; 0 once the frame is complete
+     */
+    public void expectFrame(long bytes) {
+        incoming.expect(bytes);
+    }
+
+    /**
+     * Sends what was written, and closes. Input is discarded until the client closes too, because closing a socket with unread input
+     * resets it, and the client would lose the last frames.
+     */
+    public void close() {
+        if (isClosing || !channel.isOpen()) return;
+        isClosing = true;
+        incoming.close();
+        channel.config().setAutoRead(true);
+        Future<?> deadline = channel.eventLoop().schedule(() -> channel.close(), closeTimeout.toMillis(), MILLISECONDS);
+        channel.closeFuture().addListener(closed -> deadline.cancel(false));
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
+            if (!sent.isSuccess() || !(channel instanceof DuplexChannel socket)) channel.close();
+            else if (encryption == null) socket.shutdownOutput();
+            else encryption.closeOutbound().addListener(notified -> socket.shutdownOutput());
+        });
+    }
+
+    /** Whether {@link #close} was called or the channel is closed. */
+    public boolean isClosing() {
+        return isClosing || !channel.isOpen();
+    }
+
+    /** Closes at once, and logs why. */
+    public void abort(String why) {
+        LOG.info("closing the {} connection of {}: {}", port.protocol(), remote, why);
+        channel.close();
+    }
+
+    /** Stands before the door's handlers. */
+    private final class Input extends ChannelInboundHandlerAdapter {
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            if (isClosing) {
+                bytes.release();
+                return;
+            }
+            incoming.received(bytes.readableBytes());
+            context.fireChannelRead(bytes);
+        }
+
+        /** Only failures of the socket and of TLS arrive here. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause instanceof IOException || !channel.isOpen()) channel.close();
+            else abort(ChannelTls.reason(cause));
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package akkord.protocol.door.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.NotUsed;
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.ws.BinaryMessage;
+import akka.http.javadsl.model.ws.Message;
+import akka.http.javadsl.model.ws.TextMessage;
+import akka.http.javadsl.model.ws.WebSocketUpgrade;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import akkord.protocol.door.grpc.port.Exchange;
+import akkord.protocol.door.grpc.port.PortConnection;
+import akkord.protocol.websocket.WebSocketEndpoint;
+import akkord.protocol.websocket.WebSocketEndpoint.MessageType;
+import akkord.protocol.websocket.WebSocketPeer;
+import akkord.protocol.websocket.WebSocketSession;
+import com.google.common.base.Utf8;
+import com.google.common.collect.ImmutableList;
+import java.util.List;
+
+/** Upgrades requests to the WebSockets of other doors, and copies bytes between the two. */
+public final class WebSocketRoutes {
+
+    private final SitePolicy sites;
+
+    public WebSocketRoutes(HttpContext context) {
+        sites = SitePolicy.of(context, HttpSettings.from(context.config()));
+    }
+
+    public List<Route> all(List<WebSocketEndpoint> endpoints) {
+        return endpoints.stream()
+                .map(endpoint -> Route.get(endpoint.path(), endpoint.summary())
+                        .answers(101)
+                        .withoutCredentials()
+                        .to(call -> completedFuture(upgrade(call.request(), endpoint))))
+                .toList();
+    }
+
+    private HttpResponse upgrade(HttpRequest request, WebSocketEndpoint endpoint) {
+        // A foreign page could otherwise use the visitor's network access and client certificate.
+        sites.check(request, false);
+        WebSocketUpgrade upgrade = request.getAttribute(AttributeKeys.webSocketUpgrade)
+                .orElseThrow(() ->
+                        new HttpError(426, "this is a WebSocket; open it with a client for those, over HTTP/1.1"));
+        if (!Exchange.of(request).map(Exchange::admitClient).orElse(true)) throw Bodies.exhausted();
+        PortConnection connection = PortConnection.of(request);
+        WebSocketPeer peer =
+                new WebSocketPeer(connection.remote(), connection.tls(), connection::authenticated, connection::abort);
+        // The session starts only when the stream runs: a client that disconnects earlier would leave it open.
+        Flow<Message, Message, ?> messages = Flow.fromMaterializer(
+                (materializer, attributes) -> messages(endpoint.accept().apply(peer), endpoint.messageType()));
+        List<String> offered = ImmutableList.copyOf(upgrade.getRequestedProtocols());
+        if (offered.isEmpty()) return upgrade.handleMessagesWith(messages);
+        String subprotocol = endpoint.subprotocols().stream()
+                .filter(offered::contains)
+                .findFirst()
+                .orElseThrow(() -> new HttpError(
+                        400, endpoint.path() + " has the subprotocols " + String.join(", ", endpoint.subprotocols())));
+        return upgrade.handleMessagesWith(messages, subprotocol);
+    }
+
+    private static Flow<Message, Message, NotUsed> messages(WebSocketSession session, MessageType type) {
+        Sink<Message, NotUsed> fromClient = Flow.<Message>create()
+                .flatMapConcat(WebSocketRoutes::bytes)
+                .mapAsync(1, bytes -> session.receive(bytes.toArray()).thenApply(wanted -> NotUsed.notUsed()))
+                .to(Sink.onComplete(ended -> session.close()));
+        Source<Message, ?> toClient = Source.repeat(session)
+                .mapAsync(1, WebSocketSession::nextMessages)
+                .takeWhile(batch -> !batch.isEmpty())
+                .mapConcat(batch -> batch)
+                .map(bytes -> message(bytes, type))
+                .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> session.close()));
+        return Flow.fromSinkAndSource(fromClient, toClient);
+    }
+
+    private static Source<ByteString, NotUsed> bytes(Message message) {
+        if (message.isStrict())
+            return Source.single(
+                    message.isText()
+                            ? ByteString.fromString(message.asTextMessage().getStrictText())
+                            : message.asBinaryMessage().getStrictData());
+        Source<ByteString, ?> parts = message.isText()
+                ? message.asTextMessage().getStreamedText().map(ByteString::fromString)
+                : message.asBinaryMessage().getStreamedData();
+        return parts.mapMaterializedValue(ignored -> NotUsed.notUsed());
+    }
+
+    private static Message message(byte[] bytes, MessageType type) {
+        return type == MessageType.TEXT_IF_VALID && Utf8.isWellFormed(bytes)
+                ? TextMessage.create(new String(bytes, UTF_8))
+                : BinaryMessage.create(ByteString.fromArrayUnsafe(bytes));
+    }
+}
