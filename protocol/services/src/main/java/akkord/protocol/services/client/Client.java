@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.queue.Queues;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +48,11 @@ public final class Client implements CallerServices {
     /** The door closes the publisher when the request or connection ends. */
     public Publisher publisher() {
         return new Publisher(shared.producers(), services, shared.memory());
+    }
+
+    /** Opens access to the work queues. The door calls this once for each connection, and closes the result when it ends. */
+    public Queues queues() {
+        return shared.queues(services);
     }
 
     /**

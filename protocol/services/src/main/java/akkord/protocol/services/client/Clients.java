@@ -4,8 +4,10 @@ import akka.actor.typed.ActorSystem;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.queue.Queues;
 import com.google.common.base.Suppliers;
 import com.typesafe.config.Config;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -18,8 +20,11 @@ public final class Clients {
     private final Supplier<Producers> producers;
     private final Supplier<HeldRecords> heldRecords;
     private final Supplier<FollowSettings> followSettings;
+    private final Function<CallerServices, Queues> queues;
 
-    public Clients(ActorSystem<?> system) {
+    /** @param queues opens a connection's access to the work queues */
+    public Clients(ActorSystem<?> system, Function<CallerServices, Queues> queues) {
+        this.queues = queues;
         Config http = system.settings().config().getConfig("akkord.http");
         memory = NodeMemory.of(system);
         producers = Suppliers.memoize(() -> new Producers(system, http));
@@ -34,6 +39,10 @@ public final class Clients {
     /** For a door that fetches by itself and holds the records until its client takes them. */
     public HeldRecords heldRecords() {
         return heldRecords.get();
+    }
+
+    Queues queues(CallerServices services) {
+        return queues.apply(services);
     }
 
     MemoryBudget memory() {

@@ -136,7 +136,9 @@ public final class NodeServices {
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
         guarded = new GuardedServices(all, MethodRights.rows(), guards(system, context, settings));
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients = new Clients(system);
+        clients = new Clients(system, services -> {
+            throw new UnsupportedOperationException("durable queues are not wired yet");
+        });
     }
 
     /**

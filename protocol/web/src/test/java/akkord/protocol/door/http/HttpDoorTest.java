@@ -48,7 +48,9 @@ class HttpDoorTest {
             .withFallback(ConfigFactory.load()));
 
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
-    private final Clients clients = new Clients(KIT.system());
+    private final Clients clients = new Clients(KIT.system(), services -> {
+        throw new UnsupportedOperationException("these routes use no queue");
+    });
     private boolean isCutOff;
     private final HttpContext context =
             new HttpContext(KIT.system(), new Access(), "node", 8080, "0", () -> isCutOff, new CompletableFuture<>());

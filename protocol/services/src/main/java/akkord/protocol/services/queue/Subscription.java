@@ -1,0 +1,32 @@
+package akkord.protocol.services.queue;
+
+import akkord.protocol.queue.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One consumer of a queue. It holds each delivered message until it settles it or is closed, without a time limit. Calls take effect
+ * in their order. Any thread.
+ */
+public interface Subscription {
+
+    /**
+     * Settles held messages. Calls are gathered, so one call for each message is cheap. For automatic acknowledgement, a door calls
+     * this when it has written the message.
+     *
+     * @param ids of {@link QueueDelivery}
+     * @return completes when the outcome is durable. Fails with INVALID_RECORD_STATE, and settles nothing, if the consumer does not hold
+     *     one of the messages
+     */
+    CompletionStage<Void> settle(List<Long> ids, Outcome outcome);
+
+    /** Changes {@link ConsumeOptions#prefetch}. 0 stops the deliveries and keeps the held messages, as AMQP's basic.cancel does. */
+    CompletionStage<Void> prefetch(int prefetch);
+
+    /** Takes one ready message regardless of the prefetch, as AMQP's basic.get does. It does not go to the listener. */
+    CompletionStage<Optional<QueueDelivery>> pull();
+
+    /** Ends the consumer after the earlier calls, and requeues the messages that it still holds. May be called again. */
+    CompletionStage<Void> close();
+}

@@ -1,0 +1,169 @@
+package akkord.protocol.queue;
+
+import java.util.Map;
+
+/**
+ * The options of a queue. Start from {@link #DURABLE} or {@link #builder}. Times are in milliseconds.
+ *
+ * @param autoDelete whether the queue is deleted when its last consumer has gone; only for a temporary queue
+ * @param unusedMillis deletes the queue after this time without consumers, declarations or pulls; {@link #NONE} for never
+ * @param lengthMax the most ready messages; {@link #NONE} for no limit
+ * @param ttlMillis how long a message may wait once it is due; {@link #NONE} for no limit
+ * @param priorityMax the highest priority, at most 255; 0 for a queue that ignores priorities
+ * @param deliveryLimit the most deliveries of a message; {@link #NONE} for no limit
+ * @param retryMillis the pause after a message's first failed delivery, doubled after each further one; 0 for no pause
+ * @param retryMillisMax the longest pause
+ * @param singleActiveConsumer whether only the oldest consumer gets messages
+ * @param deadLetterQueue the durable queue that gets rejected, expired and dropped messages; empty to discard them
+ * @param arguments stored for the doors and not interpreted
+ */
+public record QueueOptions(
+        Kind kind,
+        boolean autoDelete,
+        long unusedMillis,
+        long lengthMax,
+        Overflow overflow,
+        long ttlMillis,
+        int priorityMax,
+        int deliveryLimit,
+        long retryMillis,
+        long retryMillisMax,
+        boolean singleActiveConsumer,
+        String deadLetterQueue,
+        Map<String, String> arguments) {
+
+    public static final int NONE = -1;
+
+    public static final QueueOptions DURABLE = builder().build();
+
+    public enum Kind {
+        /** A replicated topic. */
+        DURABLE,
+        /** In one node's memory. */
+        TEMPORARY,
+        /** Temporary, consumed only by the connection that declared it, and deleted when that connection closes. */
+        EXCLUSIVE
+    }
+
+    /** What happens at {@link #lengthMax}. */
+    public enum Overflow {
+        /** The oldest ready message becomes a dead letter. */
+        DROP_HEAD,
+        REJECT_PUBLISH
+    }
+
+    public QueueOptions {
+        arguments = Map.copyOf(arguments);
+    }
+
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** The pause before the next delivery of a message that has failed {@code failures} times. */
+    public long retryPauseMillis(int failures) {
+        return RetryPause.millis(retryMillis, retryMillisMax, failures);
+    }
+
+    /** Has one method for each component of {@link QueueOptions}. */
+    public static final class Builder {
+
+        private Kind kind = Kind.DURABLE;
+        private boolean autoDelete;
+        private long unusedMillis = NONE;
+        private long lengthMax = NONE;
+        private Overflow overflow = Overflow.DROP_HEAD;
+        private long ttlMillis = NONE;
+        private int priorityMax;
+        private int deliveryLimit = NONE;
+        private long retryMillis;
+        private long retryMillisMax = RetryPause.DEFAULT_MILLIS_MAX;
+        private boolean singleActiveConsumer;
+        private String deadLetterQueue = "";
+        private Map<String, String> arguments = Map.of();
+
+        private Builder() {}
+
+        public Builder kind(Kind value) {
+            kind = value;
+            return this;
+        }
+
+        public Builder autoDelete(boolean value) {
+            autoDelete = value;
+            return this;
+        }
+
+        public Builder unusedMillis(long value) {
+            unusedMillis = value;
+            return this;
+        }
+
+        public Builder lengthMax(long value) {
+            lengthMax = value;
+            return this;
+        }
+
+        public Builder overflow(Overflow value) {
+            overflow = value;
+            return this;
+        }
+
+        public Builder ttlMillis(long value) {
+            ttlMillis = value;
+            return this;
+        }
+
+        public Builder priorityMax(int value) {
+            priorityMax = value;
+            return this;
+        }
+
+        public Builder deliveryLimit(int value) {
+            deliveryLimit = value;
+            return this;
+        }
+
+        public Builder retryMillis(long value) {
+            retryMillis = value;
+            return this;
+        }
+
+        public Builder retryMillisMax(long value) {
+            retryMillisMax = value;
+            return this;
+        }
+
+        public Builder singleActiveConsumer(boolean value) {
+            singleActiveConsumer = value;
+            return this;
+        }
+
+        public Builder deadLetterQueue(String value) {
+            deadLetterQueue = value;
+            return this;
+        }
+
+        public Builder arguments(Map<String, String> value) {
+            arguments = value;
+            return this;
+        }
+
+        public QueueOptions build() {
+            return new QueueOptions(
+                    kind,
+                    autoDelete,
+                    unusedMillis,
+                    lengthMax,
+                    overflow,
+                    ttlMillis,
+                    priorityMax,
+                    deliveryLimit,
+                    retryMillis,
+                    retryMillisMax,
+                    singleActiveConsumer,
+                    deadLetterQueue,
+                    arguments);
+        }
+    }
+}
