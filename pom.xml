@@ -19,6 +19,7 @@
     <module>protocol/services</module>
     <module>protocol/net</module>
     <module>protocol/kafka</module>
+    <module>protocol/stomp</module>
     <module>protocol/web</module>
     <module>persistence</module>
     <module>actors</module>
@@ -113,6 +114,7 @@
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-persistence</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-actors</artifactId><version>${project.version}</version></dependency>

@@ -12,6 +12,7 @@
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-actors</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-sharding-typed_${scala.binary}</artifactId></dependency>
     <!-- only to compile against: its own classes are for Java 5, which no class archive takes, so that each start would

@@ -1,6 +1,9 @@
 package akkord.sharding.node;
 
+import static akkord.sharding.settings.OptionalProtocol.STOMP;
+
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.door.stomp.StompDoor;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.DoorRow;
@@ -25,6 +28,7 @@ final class Doors {
     static List<DoorRow> table(NodeParts node) {
         return List.of(
                 new DoorRow("the gRPC port", true, services -> HttpRoutes.prepare(services.get(), node)),
+                OptionalPorts.row(node, STOMP, services -> StompDoor.prepare(services.get(), OptionalPorts.port(node, STOMP), Version.TEXT)),
                 new DoorRow("the Kafka port", true, services -> KafkaPort.prepare(node)));
     }
 

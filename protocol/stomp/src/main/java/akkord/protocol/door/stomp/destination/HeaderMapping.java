@@ -1,0 +1,103 @@
+package akkord.protocol.door.stomp.destination;
+
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.door.stomp.frame.Frame;
+import akkord.protocol.door.stomp.frame.StompException;
+import akkord.protocol.queue.MessageHeaders;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Converts between the headers of frames and those of records. */
+public final class HeaderMapping {
+
+    public static final String KEY = "akkord-key";
+    public static final String PARTITION = "akkord-partition";
+    public static final String OFFSET = "akkord-offset";
+    public static final String TIMESTAMP = "akkord-timestamp";
+    public static final String DELIVERY_COUNT = "x-delivery-count";
+
+    /** These describe a frame, not its message. They are not stored, and a stored header cannot replace them. */
+    private static final Set<String> OF_FRAME = Set.of(
+            "destination",
+            "receipt",
+            "transaction",
+            "content-length",
+            "message-id",
+            "subscription",
+            "ack",
+            "redelivered",
+            DELIVERY_COUNT,
+            KEY,
+            PARTITION,
+            OFFSET,
+            TIMESTAMP);
+
+    /** RabbitMQ's headers, each with the one that queues interpret. */
+    private static final List<Map.Entry<String, String>> ALIASES = List.of(
+            Map.entry("expiration", MessageHeaders.TTL),
+            Map.entry("priority", MessageHeaders.PRIORITY),
+            Map.entry("x-delay", MessageHeaders.DELAY));
+
+    private HeaderMapping() {}
+
+    /**
+     * The headers to store for a SEND frame.
+     *
+     * @param replyTo replaces the frame's {@code reply-to}; null to keep that
+     */
+    static List<RecordHeader> toRecord(Frame send, Destination destination, @Nullable String replyTo) {
+        List<RecordHeader> headers = new ArrayList<>(send.headers().size());
+        send.headers().forEach((name, value) -> {
+            if (replyTo != null && name.equals(MessageHeaders.REPLY_TO)) headers.add(MessageHeaders.of(name, replyTo));
+            else if (!OF_FRAME.contains(name)) headers.add(MessageHeaders.of(name, value));
+        });
+        if (destination instanceof Destination.Queue)
+            for (Map.Entry<String, String> alias : ALIASES) {
+                long number = send.number(alias.getKey(), MessageHeaders.NUMBER_MAX, -1);
+                if (number >= 0 && send.header(alias.getValue()) == null)
+                    headers.add(MessageHeaders.of(alias.getValue(), Long.toString(number)));
+            }
+        if (destination instanceof Destination.Routed)
+            for (String delay : List.of("x-delay", MessageHeaders.DELAY, MessageHeaders.DELIVER_AT))
+                if (send.header(delay) != null)
+                    throw StompException.invalid("only a queue delays messages: leave out " + delay + ", or use /queue/");
+        MessageHeaders.problem(headers).ifPresent(problem -> {
+            throw StompException.invalid(problem);
+        });
+        return headers;
+    }
+
+    /**
+     * The headers of a MESSAGE frame that come from its record. Of a repeated header the last counts, as in all records.
+     *
+     * @param key null if the record has none, or the destination shows it
+     */
+    public static Map<String, String> toFrame(@Nullable ByteString key, List<RecordHeader> stored) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        for (RecordHeader header : stored) {
+            ByteString value = header.value();
+            String name = header.name().toStringUtf8();
+            if (!name.isEmpty() && name.indexOf(0) < 0 && !OF_FRAME.contains(name))
+                put(headers, name, value == null ? ByteString.EMPTY : value);
+        }
+        if (key != null) put(headers, KEY, key);
+        return headers;
+    }
+
+    /** Whether a header can carry these bytes. Many clients take any NUL for the frame's end. */
+    public static boolean isText(ByteString bytes) {
+        for (int index = 0; index < bytes.size(); index++) if (bytes.byteAt(index) == 0) return false;
+        return bytes.isValidUtf8();
+    }
+
+    private static void put(Map<String, String> headers, String name, ByteString value) {
+        if (isText(value)) headers.put(name, value.toStringUtf8());
+        else headers.put(name + "-base64", Base64.getEncoder().encodeToString(value.toByteArray()));
+    }
+}

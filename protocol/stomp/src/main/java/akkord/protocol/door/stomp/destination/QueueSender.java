@@ -1,0 +1,83 @@
+package akkord.protocol.door.stomp.destination;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akkord.protocol.door.stomp.frame.Frame;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.queue.QueueMessage;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Publishes one connection's messages to queues, in order, and declares a queue at its first use. Event loop only. */
+final class QueueSender {
+
+    /** The cache is cleared at this size. */
+    private static final int KNOWN_MAX = 16;
+
+    private final Declarations declarations;
+    private final Executor eventLoop;
+    private final Map<String, QueueOptions> known = new HashMap<>();
+    /** Completes when the messages that wait for a declaration have been passed on. Never fails. */
+    private CompletableFuture<?> declaring = completedFuture(null);
+
+    QueueSender(Declarations declarations, Executor eventLoop) {
+        this.declarations = declarations;
+        this.eventLoop = eventLoop;
+    }
+
+    /** Incomplete while a declaration holds up messages. */
+    CompletableFuture<?> ready() {
+        return declaring;
+    }
+
+    CompletionStage<Void> send(Destination.Queue to, Frame frame, QueueMessage message) {
+        if (to.ifMissing() != Destination.IfMissing.DECLARE)
+            return publish(to, message)
+                    .exceptionallyCompose(failure -> to.ifMissing() == Destination.IfMissing.DISCARD && isMissing(failure)
+                            ? completedFuture(null)
+                            : failedFuture(failure));
+        QueueOptions options = known.get(to.name());
+        if (options == null || !declaring.isDone() || !QueueHeaders.applyTo(options, frame).equals(options))
+            return declareAndPublish(to, frame, message);
+        return publish(to, message)
+                .exceptionallyComposeAsync(
+                        failure -> {
+                            if (!isMissing(failure)) return failedFuture(failure);
+                            known.remove(to.name());
+                            // A temporary queue has gone with its consumer. A durable one in its place would stay forever.
+                            return options.kind() == QueueOptions.Kind.DURABLE
+                                    ? declareAndPublish(to, frame, message)
+                                    : completedFuture(null);
+                        },
+                        eventLoop);
+    }
+
+    private CompletionStage<Void> declareAndPublish(Destination.Queue to, Frame frame, QueueMessage message) {
+        CompletableFuture<CompletionStage<Void>> passedOn = declaring
+                .thenCompose(earlier -> declarations.queue(to, frame))
+                .thenApplyAsync(
+                        queue -> {
+                            if (known.size() >= KNOWN_MAX) known.clear();
+                            known.put(to.name(), queue.options());
+                            return publish(to, message);
+                        },
+                        eventLoop);
+        declaring = passedOn.handle((published, failure) -> null);
+        return passedOn.thenCompose(published -> published);
+    }
+
+    private CompletionStage<Void> publish(Destination.Queue to, QueueMessage message) {
+        return declarations.queues().publish(to.name(), List.of(message));
+    }
+
+    private static boolean isMissing(Throwable failure) {
+        return CallFailure.of(failure).code() == Status.Code.NOT_FOUND;
+    }
+}

@@ -1,0 +1,77 @@
+package akkord.protocol.door.stomp.destination;
+
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.door.stomp.frame.Frame;
+import akkord.protocol.grpc.v1.Header;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.queue.QueueMessage;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Stores the messages of one connection's SEND frames. Event loop only. */
+public final class Sender {
+
+    private final QueueSender queues;
+    private final TopicSender topics;
+
+    public Sender(Declarations declarations, MemoryBudget memory, Executor eventLoop) {
+        queues = new QueueSender(declarations, eventLoop);
+        topics = new TopicSender(declarations, memory, eventLoop);
+    }
+
+    /** Throws if the destination or a header is malformed, so that a transaction fails before it has stored anything. */
+    public static void check(Frame send) {
+        Destination destination = Destination.parse(send.required("destination"));
+        HeaderMapping.toRecord(send, destination, null);
+        if (destination instanceof Destination.Log) partition(send);
+        if (destination instanceof Destination.Queue queue && queue.ifMissing() == Destination.IfMissing.DECLARE)
+            QueueHeaders.applyTo(QueueOptions.DURABLE, send);
+    }
+
+    /**
+     * Completes when the message is on all in-sync replicas. A message for a topic leaves at the next {@link #flush}.
+     *
+     * @param replyTo replaces the frame's {@code reply-to}; null to keep that
+     */
+    public CompletionStage<?> send(Frame frame, @Nullable String replyTo) {
+        Destination destination = Destination.parse(frame.required("destination"));
+        List<RecordHeader> headers = HeaderMapping.toRecord(frame, destination, replyTo);
+        String keyText = destination instanceof Destination.Routed routed ? routed.key() : frame.header(HeaderMapping.KEY);
+        ByteString key = keyText == null ? null : ByteString.copyFromUtf8(keyText);
+        if (destination instanceof Destination.Queue queue)
+            return queues.send(queue, frame, new QueueMessage(key, frame.body(), headers));
+        NewRecord.Builder record = NewRecord.newBuilder().setValue(frame.body());
+        if (key != null) record.setKey(key);
+        for (RecordHeader header : headers)
+            record.addHeaders(
+                    Header.newBuilder().setNameBytes(header.name()).setValue(Objects.requireNonNull(header.value())));
+        OptionalInt partition = destination instanceof Destination.Log ? partition(frame) : OptionalInt.empty();
+        return topics.send((Destination.InTopic) destination, partition, record.build(), frame.heapBytes());
+    }
+
+    private static OptionalInt partition(Frame send) {
+        int partition = (int) send.number(HeaderMapping.PARTITION, Integer.MAX_VALUE, -1);
+        return partition < 0 ? OptionalInt.empty() : OptionalInt.of(partition);
+    }
+
+    /** Incomplete while earlier messages wait in this object; the connection then takes no further frame. */
+    public CompletableFuture<?> ready() {
+        return queues.ready().isDone() ? topics.ready() : queues.ready();
+    }
+
+    public void flush() {
+        topics.flush();
+    }
+
+    public void close() {
+        topics.close();
+    }
+}

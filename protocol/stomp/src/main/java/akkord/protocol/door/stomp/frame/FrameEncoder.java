@@ -1,0 +1,46 @@
+package akkord.protocol.door.stomp.frame;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+
+/** Builds one frame of the server. */
+public final class FrameEncoder {
+
+    private final Version version;
+    private final StringBuilder head = new StringBuilder(256);
+
+    public FrameEncoder(Version version, String command) {
+        this.version = version;
+        head.append(command).append('\n');
+    }
+
+    /** Neither name nor value may contain NUL. */
+    public FrameEncoder header(String name, String value) {
+        head.append(version.escapeName(name)).append(':').append(version.escapeValue(value)).append('\n');
+        return this;
+    }
+
+    public FrameEncoder header(String name, long value) {
+        head.append(name).append(':').append(value).append('\n');
+        return this;
+    }
+
+    public ByteBuf withoutBody(ByteBufAllocator memory) {
+        return encode(memory, ByteString.EMPTY);
+    }
+
+    /** Adds {@code content-length}. */
+    public ByteBuf withBody(ByteBufAllocator memory, ByteString body) {
+        return header("content-length", body.size()).encode(memory, body);
+    }
+
+    private ByteBuf encode(ByteBufAllocator memory, ByteString body) {
+        head.append('\n');
+        int headBytes = ByteBufUtil.utf8Bytes(head);
+        ByteBuf frame = memory.buffer(headBytes + body.size() + 1);
+        ByteBufUtil.reserveAndWriteUtf8(frame, head, headBytes);
+        return frame.writeBytes(body.asReadOnlyByteBuffer()).writeByte(0);
+    }
+}

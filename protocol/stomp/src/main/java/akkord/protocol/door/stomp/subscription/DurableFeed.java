@@ -1,0 +1,229 @@
+package akkord.protocol.door.stomp.subscription;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import akka.actor.typed.ActorSystem;
+import akka.stream.BoundedSourceQueue;
+import akka.stream.KillSwitches;
+import akka.stream.SharedKillSwitch;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.stomp.destination.Declarations;
+import akkord.protocol.door.stomp.destination.Destination;
+import akkord.protocol.door.stomp.frame.StompException;
+import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.net.DoorConnection;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.services.client.Acknowledgement;
+import akkord.protocol.services.client.QueueEvent;
+import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.share.AckType;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of a durable subscription, which is a share group on the destination's topic. Records with other routing keys are
+ * accepted unseen. STOMP has no lock time, so the locks of held records are renewed.
+ */
+final class DurableFeed implements Feed {
+
+    /** The next record is taken from the group only while less than this waits for the socket. */
+    private static final long WAITING_BYTES_MAX = 256 << 10;
+
+    private static final Comparator<Position> IN_LOG_ORDER =
+            Comparator.comparingInt(Position::partition).thenComparingLong(Position::offset);
+
+    private final ActorSystem<?> system;
+    private final Declarations declarations;
+    private final Destination.InTopic destination;
+    private final Predicate<ByteString> keys;
+    private final DurableGroup group;
+    private final int prefetch;
+    private final DoorConnection connection;
+    private final SessionMemory memory;
+    private final SharedKillSwitch leave = KillSwitches.shared("durable-subscription");
+    private final Queue<QueueEvent.Delivery> waiting = new ArrayDeque<>();
+    private final Set<Position> held = new TreeSet<>(IN_LOG_ORDER);
+    private long waitingBytes;
+    private CompletableFuture<Void> hasRoom = completedFuture(null);
+
+    // One list of acknowledgements is in flight at a time, and the next gathers meanwhile.
+    private final Map<Position, AckType> gathered = new TreeMap<>(IN_LOG_ORDER);
+    private CompletableFuture<Void> gatheredConfirmed = new CompletableFuture<>();
+    private @Nullable CompletableFuture<Void> inFlight;
+    private @Nullable BoundedSourceQueue<List<Acknowledgement>> requests;
+
+    private @Nullable Future<?> renewal;
+    private @Nullable Throwable failure;
+    private boolean isClosed;
+
+    DurableFeed(SubscriptionContext context, Destination.InTopic destination, DurableGroup group, int prefetch) {
+        this.system = context.system();
+        this.declarations = context.declarations();
+        this.connection = context.connection();
+        this.memory = context.memory();
+        this.destination = destination;
+        this.keys = destination instanceof Destination.Routed routed ? routed.pattern() : key -> true;
+        this.group = group;
+        this.prefetch = prefetch;
+    }
+
+    @Override
+    public CompletionStage<?> start(Listener listener) {
+        return declarations.topic(destination).thenComposeAsync(topic -> join(topic, listener), connection.executor());
+    }
+
+    private CompletionStage<?> join(TopicDescription topic, Listener listener) {
+        if (isClosed) return completedFuture(null);
+        var source = Source.<List<Acknowledgement>>queue(1).preMaterialize(system);
+        requests = source.first();
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        source.second()
+                .via(declarations
+                        .client()
+                        .queue(group.name(), List.of(topic.getName()), Optional.of(TopicCalls.LATEST), prefetch))
+                .via(leave.<QueueEvent>flow())
+                .runWith(
+                        Sink.foreachAsync(
+                                1,
+                                event -> completedFuture(event)
+                                        .thenComposeAsync(same -> onEvent(event, listener), connection.executor())),
+                        system)
+                .whenCompleteAsync(
+                        (done, broken) -> {
+                            Throwable reason = broken == null ? unavailable("the node has ended it") : broken;
+                            started.completeExceptionally(reason);
+                            fail(reason, listener);
+                        },
+                        connection.executor());
+        group.awaitStartOffsets(topic, started);
+        return started;
+    }
+
+    private CompletionStage<Void> onEvent(QueueEvent event, Listener listener) {
+        if (event instanceof QueueEvent.Confirmation confirmation) onConfirmed(confirmation, listener);
+        else if (event instanceof QueueEvent.Delivery delivery && !isClosed) onDelivered(delivery, listener);
+        return hasRoom;
+    }
+
+    private void onDelivered(QueueEvent.Delivery delivery, Listener listener) {
+        Position position = new Position(delivery.partition().partition(), delivery.record().getOffset());
+        if (!keys.test(delivery.record().getKey())) {
+            settle(List.of(position), Outcome.ACK);
+            return;
+        }
+        memory.add(delivery.record().getSerializedSize());
+        held.add(position);
+        waiting.add(delivery);
+        waitingBytes += delivery.record().getSerializedSize();
+        if (waitingBytes > WAITING_BYTES_MAX) hasRoom = new CompletableFuture<>();
+        long period = Math.max(1, delivery.lockTimeout().toMillis() / 3);
+        if (renewal == null)
+            renewal = connection.channel().eventLoop().scheduleWithFixedDelay(this::renew, period, period, MILLISECONDS);
+        listener.onAvailable();
+    }
+
+    @Override
+    public @Nullable Message poll() {
+        QueueEvent.Delivery next = waiting.poll();
+        if (next == null) return null;
+        memory.release(next.record().getSerializedSize());
+        waitingBytes -= next.record().getSerializedSize();
+        if (waitingBytes <= WAITING_BYTES_MAX) hasRoom.complete(null);
+        return Message.of(destination, next.partition().partition(), next.record(), next.count() - 1);
+    }
+
+    @Override
+    public CompletionStage<?> settle(List<Position> positions, Outcome outcome) {
+        if (failure != null) return failedFuture(failure);
+        AckType type =
+                switch (outcome) {
+                    case ACK -> AckType.ACCEPT;
+                    case REQUEUE, RELEASE -> AckType.RELEASE;
+                    case REJECT -> AckType.REJECT;
+                };
+        for (Position position : positions) {
+            held.remove(position);
+            gathered.put(position, type);
+        }
+        CompletableFuture<Void> confirmed = gatheredConfirmed;
+        sendGathered();
+        return confirmed;
+    }
+
+    private void renew() {
+        for (Position position : held) gathered.putIfAbsent(position, AckType.RENEW);
+        sendGathered();
+    }
+
+    private void sendGathered() {
+        if (inFlight != null || gathered.isEmpty() || requests == null) return;
+        List<Acknowledgement> acknowledgements = gathered.entrySet().stream()
+                .map(each -> new Acknowledgement(
+                        new TopicPartition(destination.topic(), each.getKey().partition()),
+                        each.getKey().offset(),
+                        each.getKey().offset(),
+                        each.getValue()))
+                .toList();
+        gathered.clear();
+        inFlight = gatheredConfirmed;
+        gatheredConfirmed = new CompletableFuture<>();
+        // The offer is refused only if the stream has ended, which fails the list.
+        requests.offer(acknowledgements);
+    }
+
+    private void onConfirmed(QueueEvent.Confirmation confirmation, Listener listener) {
+        if (confirmation.refusal().isPresent()) {
+            fail(unavailable(confirmation.refusal().get()), listener);
+            return;
+        }
+        CompletableFuture<Void> confirmed = inFlight;
+        inFlight = null;
+        sendGathered();
+        if (confirmed != null) confirmed.complete(null);
+    }
+
+    private void fail(Throwable reason, Listener listener) {
+        if (failure != null) return;
+        failure = reason;
+        if (inFlight != null) inFlight.completeExceptionally(reason);
+        gatheredConfirmed.completeExceptionally(reason);
+        if (!isClosed) listener.onFailed(reason);
+    }
+
+    private StompException unavailable(String why) {
+        return new StompException(
+                Status.Code.UNAVAILABLE,
+                "the durable subscription " + StompException.quoted(group.name()) + " has ended; subscribe again: " + why);
+    }
+
+    @Override
+    public CompletionStage<?> close() {
+        isClosed = true;
+        if (renewal != null) renewal.cancel(false);
+        memory.release(waitingBytes);
+        waitingBytes = 0;
+        waiting.clear();
+        hasRoom.complete(null);
+        CompletableFuture<Void> settled =
+                !gathered.isEmpty() ? gatheredConfirmed : inFlight != null ? inFlight : completedFuture(null);
+        return settled.whenComplete((confirmed, refused) -> leave.shutdown());
+    }
+}

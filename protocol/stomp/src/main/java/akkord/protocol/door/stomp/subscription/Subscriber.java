@@ -1,0 +1,151 @@
+package akkord.protocol.door.stomp.subscription;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akkord.protocol.door.stomp.destination.HeaderMapping;
+import akkord.protocol.door.stomp.frame.FrameEncoder;
+import akkord.protocol.door.stomp.frame.Version;
+import akkord.protocol.queue.Outcome;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** One subscription: writes its feed's messages as frames, and remembers those that the client must acknowledge. Event loop only. */
+final class Subscriber {
+
+    /** An entry of {@link #unacknowledged}. */
+    private static final long ENTRY_BYTES = 96;
+
+    /** The most messages in one turn, so that subscriptions share their socket. */
+    private static final int TURN_MESSAGES_MAX = 64;
+
+    private final SubscriptionContext context;
+    private final Terms terms;
+    private final Feed feed;
+    private final String idPrefix;
+    /** By the number of the delivery. */
+    private final NavigableMap<Long, Position> unacknowledged = new TreeMap<>();
+
+    private long deliveries;
+    /** Completes when the automatic acknowledgements of all written messages have been passed to the feed. */
+    private CompletableFuture<Void> autoAcknowledged = completedFuture(null);
+
+    private boolean isDelivering;
+    private boolean isClosed;
+
+    /**
+     * @param number unique in the connection, and part of each message id
+     * @param id the client's; null if a client of STOMP 1.0 gave none
+     * @param heapBytes reserved for the subscription
+     * @param group null unless the subscription is durable
+     */
+    record Terms(
+            long number,
+            @Nullable String id,
+            String destination,
+            AckMode ackMode,
+            int prefetch,
+            long heapBytes,
+            @Nullable DurableGroup group) {}
+
+    Subscriber(SubscriptionContext context, Terms terms, Feed feed) {
+        this.context = context;
+        this.terms = terms;
+        this.feed = feed;
+        idPrefix = context.session() + "-" + terms.number() + "-";
+    }
+
+    Terms terms() {
+        return terms;
+    }
+
+    void startDelivering() {
+        isDelivering = !isClosed;
+    }
+
+    /** Writes messages while the socket and the prefetch have room, without a flush. Returns whether more may be waiting. */
+    boolean takeTurn() {
+        Channel channel = context.connection().channel();
+        List<Position> automatic = new ArrayList<>();
+        ChannelFuture last = null;
+        boolean hasMore = isDelivering;
+        for (int count = 0; hasMore && count < TURN_MESSAGES_MAX && channel.isWritable(); count++) {
+            Message message = unacknowledged.size() < terms.prefetch() ? feed.poll() : null;
+            hasMore = message != null;
+            if (message == null) break;
+            deliveries++;
+            if (terms.ackMode() == AckMode.AUTO) automatic.add(message.position());
+            else {
+                context.memory().reserve(ENTRY_BYTES);
+                unacknowledged.put(deliveries, message.position());
+            }
+            last = channel.write(encode(message));
+        }
+        if (last != null && !automatic.isEmpty()) acknowledgeWhenSent(last, automatic);
+        return hasMore;
+    }
+
+    private void acknowledgeWhenSent(ChannelFuture write, List<Position> positions) {
+        CompletableFuture<Void> passedOn = new CompletableFuture<>();
+        autoAcknowledged = passedOn;
+        write.addListener(sent -> {
+            if (sent.isSuccess() && !isClosed)
+                feed.settle(positions, Outcome.ACK).whenComplete((settled, failure) -> {
+                    if (failure != null) context.connection().executor().execute(() -> context.onFailure().accept(failure));
+                });
+            passedOn.complete(null);
+        });
+    }
+
+    private ByteBuf encode(Message message) {
+        String messageId = idPrefix + deliveries;
+        FrameEncoder frame = new FrameEncoder(context.version(), "MESSAGE");
+        if (terms.id() != null) frame.header("subscription", terms.id());
+        frame.header("destination", message.destination()).header("message-id", messageId);
+        if (terms.ackMode() != AckMode.AUTO && context.version() == Version.V1_2) frame.header("ack", messageId);
+        frame.header("redelivered", Boolean.toString(message.redelivered()));
+        if (message.failures() > 0) frame.header(HeaderMapping.DELIVERY_COUNT, message.failures());
+        frame.header(HeaderMapping.PARTITION, message.position().partition())
+                .header(HeaderMapping.OFFSET, message.position().offset())
+                .header(HeaderMapping.TIMESTAMP, message.timestampMillis());
+        HeaderMapping.toFrame(message.key(), message.headers()).forEach(frame::header);
+        return frame.withBody(context.connection().channel().alloc(), message.body());
+    }
+
+    boolean holds(long delivery) {
+        return unacknowledged.containsKey(delivery);
+    }
+
+    /** Settles a delivery that the subscription {@link #holds}. */
+    CompletionStage<?> settle(long delivery, Outcome outcome) {
+        long first = terms.ackMode() == AckMode.CLIENT ? 0 : delivery;
+        NavigableMap<Long, Position> settled = unacknowledged.subMap(first, true, delivery, true);
+        List<Position> positions = List.copyOf(settled.values());
+        settled.clear();
+        context.memory().release(ENTRY_BYTES * positions.size());
+        return feed.settle(positions, outcome);
+    }
+
+    /** Closes once the socket has taken the written messages, so that none of them is both acknowledged automatically and requeued. */
+    CompletionStage<?> finish() {
+        isDelivering = false;
+        context.connection().channel().flush();
+        return autoAcknowledged.thenComposeAsync(sent -> close(), context.connection().executor());
+    }
+
+    CompletionStage<?> close() {
+        if (isClosed) return completedFuture(null);
+        isClosed = true;
+        isDelivering = false;
+        context.memory().release(terms.heapBytes() + ENTRY_BYTES * unacknowledged.size());
+        unacknowledged.clear();
+        return feed.close();
+    }
+}

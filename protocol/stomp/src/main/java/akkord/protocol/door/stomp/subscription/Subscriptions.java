@@ -1,0 +1,244 @@
+package akkord.protocol.door.stomp.subscription;
+
+import static akkord.protocol.door.stomp.frame.StompException.quoted;
+
+import akkord.protocol.door.stomp.destination.Destination;
+import akkord.protocol.door.stomp.frame.Command;
+import akkord.protocol.door.stomp.frame.Frame;
+import akkord.protocol.door.stomp.frame.StompException;
+import akkord.protocol.door.stomp.frame.Version;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.Queues;
+import com.google.common.primitives.Longs;
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions of one connection. They take turns at its socket. Methods throw {@link StompException}. Event loop only. */
+public final class Subscriptions {
+
+    private static final long SUBSCRIPTION_BYTES = 1 << 10;
+
+    /** The actor and the streams of a share group's member. */
+    private static final long DURABLE_BYTES = 32 << 10;
+
+    private static final QueueOptions REPLY_QUEUE =
+            QueueOptions.builder().kind(QueueOptions.Kind.EXCLUSIVE).build();
+
+    private final SubscriptionContext context;
+    private final Executor eventLoop;
+    private final Queues queues;
+    /** By id, or by destination for a subscription of STOMP 1.0 that has no id. */
+    private final Map<String, Subscriber> byName = new HashMap<>();
+
+    private final Map<Long, Subscriber> byNumber = new HashMap<>();
+    /** The {@code /reply-queue/} destination of each {@code /temp-queue/}. */
+    private final Map<String, String> replyQueues = new HashMap<>();
+
+    private final Set<Subscriber> mayHaveMessages = new LinkedHashSet<>();
+    private long lastNumber;
+    private boolean isDeliveryScheduled;
+
+    public Subscriptions(SubscriptionContext context) {
+        this.context = context;
+        eventLoop = context.connection().executor();
+        queues = context.declarations().queues();
+    }
+
+    /** Completes when the subscription gets every message that is sent from then on. */
+    public CompletionStage<?> subscribe(Frame frame) {
+        String text = frame.required("destination");
+        Destination destination = Destination.parse(text);
+        String id = context.version() == Version.V1_0 ? frame.header("id") : frame.required("id");
+        if (frame.header("selector") != null)
+            throw new StompException(Status.Code.UNIMPLEMENTED, "subscriptions have no selectors; use a pattern of /topic/");
+        AckMode ackMode = AckMode.of(frame);
+        int asked = (int) frame.number("prefetch-count", Integer.MAX_VALUE, 0);
+        int prefetchMax = context.settings().prefetchMax();
+        int prefetch = asked == 0 ? prefetchMax : Math.min(asked, prefetchMax);
+        if (!(destination instanceof Destination.InTopic topic)) {
+            Subscriber.Terms terms = admit(id, text, ackMode, prefetch, null);
+            CompletionStage<QueueInfo> queue = context.declarations().queue((Destination.Queue) destination, frame);
+            return start(terms, new QueueFeed(queues, queue, text, prefetch, eventLoop));
+        }
+        if (!isDurable(frame) || frame.flag("auto-delete", false))
+            return start(admit(id, text, ackMode, prefetch, null), new TopicFeed(context, topic, frame));
+        DurableGroup group = group(frame, text);
+        // Without prefetch-count, the group's default applies.
+        return start(
+                admit(id, text, ackMode, prefetch, group), new DurableFeed(context, topic, group, asked == 0 ? 0 : prefetch));
+    }
+
+    private static boolean isDurable(Frame frame) {
+        return frame.flag("durable", frame.flag("persistent", false));
+    }
+
+    private DurableGroup group(Frame frame, String destination) {
+        String name = frame.header("x-queue-name");
+        return new DurableGroup(context, name == null ? frame.required("id") : name, destination);
+    }
+
+    private Subscriber.Terms admit(
+            @Nullable String id, String destination, AckMode ackMode, int prefetch, @Nullable DurableGroup group) {
+        String name = Objects.requireNonNullElse(id, destination);
+        if (byName.containsKey(name))
+            throw new StompException(Status.Code.ALREADY_EXISTS, "the connection has the subscription " + quoted(name) + " already");
+        if (byName.size() >= context.settings().subscriptionsMax())
+            throw StompException.tooLarge(
+                    "the connection has " + byName.size() + " subscriptions (akkord.stomp.subscriptions-max)");
+        long bytes = (group == null ? SUBSCRIPTION_BYTES : DURABLE_BYTES) + 2L * (name.length() + destination.length());
+        context.memory().reserve(bytes);
+        return new Subscriber.Terms(++lastNumber, id, destination, ackMode, prefetch, bytes, group);
+    }
+
+    private CompletionStage<?> start(Subscriber.Terms terms, Feed feed) {
+        Subscriber subscriber = new Subscriber(context, terms, feed);
+        byName.put(Objects.requireNonNullElse(terms.id(), terms.destination()), subscriber);
+        byNumber.put(terms.number(), subscriber);
+        Feed.Listener listener = new Feed.Listener() {
+            @Override
+            public void onAvailable() {
+                wake(subscriber);
+            }
+
+            @Override
+            public void onFailed(Throwable reason) {
+                context.onFailure().accept(reason);
+            }
+        };
+        return feed.start(listener)
+                .thenRunAsync(
+                        () -> {
+                            subscriber.startDelivering();
+                            wake(subscriber);
+                        },
+                        eventLoop);
+    }
+
+    /** The destination for replies to a {@code /temp-queue/}; null until {@link #openReplyQueue} has completed. */
+    public @Nullable String replyQueue(String tempQueue) {
+        return replyQueues.get(tempQueue);
+    }
+
+    /** Declares an exclusive queue, and subscribes to it with {@code tempQueue} as the id. */
+    public CompletionStage<?> openReplyQueue(String tempQueue) {
+        int prefetch = context.settings().prefetchMax();
+        Subscriber.Terms terms = admit(tempQueue, tempQueue, AckMode.AUTO, prefetch, null);
+        CompletionStage<QueueInfo> queue = queues.declare("", REPLY_QUEUE);
+        return start(terms, new QueueFeed(queues, queue, tempQueue, prefetch, eventLoop))
+                .thenCompose(started -> queue)
+                .thenAcceptAsync(declared -> replyQueues.put(tempQueue, Destination.REPLY_QUEUE + declared.name()), eventLoop);
+    }
+
+    /** With {@code durable:true} it also deletes a durable subscription, which need not be active if the frame has its destination. */
+    public CompletionStage<?> unsubscribe(Frame frame) {
+        boolean byDestination = context.version() == Version.V1_0 && frame.header("id") == null;
+        String name = frame.required(byDestination ? "destination" : "id");
+        boolean deletes = isDurable(frame);
+        Subscriber subscriber = replyQueues.containsKey(name) ? null : byName.remove(name);
+        if (subscriber == null && deletes && frame.header("destination") != null)
+            return group(frame, frame.required("destination")).delete();
+        if (subscriber == null)
+            throw new StompException(Status.Code.NOT_FOUND, "the connection has no subscription " + quoted(name));
+        DurableGroup group = subscriber.terms().group();
+        return subscriber
+                .finish()
+                .thenRunAsync(() -> byNumber.remove(subscriber.terms().number()), eventLoop)
+                .thenCompose(closed -> deletes && group != null
+                        ? group.delete().thenRun(() -> {})
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private record Held(Subscriber subscriber, long delivery, Outcome outcome) {}
+
+    /** Throws unless {@link #acknowledge} would accept these frames in this order. */
+    public void checkAcknowledgements(List<Frame> frames) {
+        Map<Subscriber, NavigableSet<Long>> settled = new HashMap<>();
+        for (Frame frame : frames) {
+            Held held = held(frame);
+            NavigableSet<Long> earlier = settled.computeIfAbsent(held.subscriber(), first -> new TreeSet<>());
+            boolean isCovered =
+                    held.subscriber().terms().ackMode() == AckMode.CLIENT && earlier.higher(held.delivery()) != null;
+            if (isCovered || !earlier.add(held.delivery()))
+                throw StompException.outOfOrder("the transaction acknowledges a message twice");
+        }
+    }
+
+    /** Completes when the ACK or NACK is durable. */
+    public CompletionStage<?> acknowledge(Frame frame) {
+        Held held = held(frame);
+        wake(held.subscriber());
+        return held.subscriber().settle(held.delivery(), held.outcome());
+    }
+
+    /** A message id is the session, the subscription's number and the delivery's number. */
+    private Held held(Frame frame) {
+        String id = frame.required(context.version() == Version.V1_2 ? "id" : "message-id");
+        String[] parts = id.split("-", 3);
+        boolean isOwn = parts.length == 3 && parts[0].equals(context.session());
+        Subscriber subscriber = isOwn ? byNumber.get(Longs.tryParse(parts[1])) : null;
+        Long delivery = isOwn ? Longs.tryParse(parts[2]) : null;
+        if (subscriber == null || delivery == null || !subscriber.holds(delivery))
+            throw new StompException(
+                    Status.Code.NOT_FOUND,
+                    "no message " + quoted(id) + " waits for an acknowledgement on this connection: it is unknown or settled,"
+                            + " or its subscription has ended or has ack:auto");
+        if (frame.command() == Command.ACK) return new Held(subscriber, delivery, Outcome.ACK);
+        return new Held(subscriber, delivery, frame.flag("requeue", true) ? Outcome.REQUEUE : Outcome.REJECT);
+    }
+
+    private void wake(Subscriber subscriber) {
+        mayHaveMessages.add(subscriber);
+        deliverSoon();
+    }
+
+    /** Call it when the socket is writable again. */
+    public void deliverSoon() {
+        if (isDeliveryScheduled || mayHaveMessages.isEmpty()) return;
+        isDeliveryScheduled = true;
+        eventLoop.execute(this::deliver);
+    }
+
+    /** Fills the outbound buffer once, and then lets the event loop serve other connections. */
+    private void deliver() {
+        isDeliveryScheduled = false;
+        Channel channel = context.connection().channel();
+        try {
+            while (!mayHaveMessages.isEmpty() && channel.isWritable()) {
+                Iterator<Subscriber> first = mayHaveMessages.iterator();
+                Subscriber next = first.next();
+                first.remove();
+                if (next.takeTurn()) mayHaveMessages.add(next);
+            }
+        } catch (RuntimeException failure) {
+            context.onFailure().accept(failure);
+        }
+        channel.flush();
+    }
+
+    /** For DISCONNECT: completes when all unacknowledged messages are back in their queues. */
+    public CompletionStage<?> finish() {
+        return CompletableFuture.allOf(byNumber.values().stream()
+                .map(subscriber -> subscriber.finish().toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    public void close() {
+        byNumber.values().forEach(Subscriber::close);
+        mayHaveMessages.clear();
+    }
+}
