@@ -30,6 +30,7 @@ class LayeringTest {
 
     private static final String[] PURE_CORES = {
         "akkord.protocol.memory.core..",
+        "akkord.protocol.services.fanout.core..",
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
         "akkord.actors.share.core..",
@@ -183,6 +184,7 @@ class LayeringTest {
                         .and(JavaClass.Predicates.resideOutsideOfPackages(
                                 "..services.node",
                                 "..services.client",
+                                "..services.fanout..",
                                 "..services.access",
                                 "..services.rights",
                                 "..services.common")))

@@ -24,6 +24,7 @@ import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.security.Caller;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.services.access.DoorSecurity;
@@ -52,6 +53,7 @@ import akkord.protocol.services.consume.GroupStarts;
 import akkord.protocol.services.deadletter.DeadLetterContext;
 import akkord.protocol.services.deadletter.DeadLetterCopy;
 import akkord.protocol.services.deadletter.DeadLetterSettings;
+import akkord.protocol.services.fanout.SharedReader;
 import akkord.protocol.services.feature.FeaturesService;
 import akkord.protocol.services.fetch.RemoteFetch;
 import akkord.protocol.services.group.GroupsService;
@@ -75,10 +77,13 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import com.google.common.base.Suppliers;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,6 +104,7 @@ public final class NodeServices {
     private final HealthService health;
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
+    private final Supplier<SharedReader> sharedReader;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
     public NodeServices(ActorSystem<?> system, DoorContext context) {
@@ -135,6 +141,7 @@ public final class NodeServices {
                 Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
         guarded = new GuardedServices(all, MethodRights.rows(), guards(system, context, settings));
+        sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
         clients = new Clients(system);
     }
@@ -160,6 +167,16 @@ public final class NodeServices {
 
     public Client client(Login login) {
         return clients.of(guarded.of(login));
+    }
+
+    /** Has the node's own rights and no quotas. For a door's stored state, and for a door that checks rights itself. */
+    public Client ownClient() {
+        return client(Login.permanent(Caller.node(InetAddress.getLoopbackAddress()), ""));
+    }
+
+    /** Created at the first call. */
+    public SharedReader sharedReader() {
+        return sharedReader.get();
     }
 
     public Clients clients() {

@@ -1,0 +1,239 @@
+package akkord.protocol.services.fanout;
+
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.fanout.core.Dispatcher;
+import akkord.protocol.services.fanout.core.Dispatcher.Scan;
+import akkord.protocol.services.fanout.core.Inbox;
+import com.google.common.collect.Lists;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The subscribers of a set of topics that share one space of names: the shell of a {@link Dispatcher}. It checks no rights, so its
+ * door must check each record. Any thread.
+ */
+public final class FanOut implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FanOut.class);
+
+    /** Subscribers may poll between slices of a fetch response. */
+    private static final int RECORDS_PER_LOCK = 64;
+
+    private final SharedReader reader;
+    private final ReaderContext context;
+
+    /** Guarded by its own monitor. A follower's lock may be held when it is taken, but not the reverse. */
+    private final Dispatcher dispatcher;
+
+    private int openScans;
+
+    /** Guarded by this. */
+    private final Map<String, Feed> feeds = new HashMap<>();
+
+    private volatile List<TopicFollower> followers = List.of();
+
+    FanOut(SharedReader reader, ReaderContext context, Dispatcher dispatcher) {
+        this.reader = reader;
+        this.context = context;
+        this.dispatcher = dispatcher;
+    }
+
+    /**
+     * Sets the topics to read.
+     *
+     * @param floors by topic name: the offsets at which a topic that is new here begins for subscribers that are older; 0 if absent
+     */
+    public synchronized void setTopics(Map<String, Map<TopicIdPartition, Long>> floors) {
+        for (String topic : List.copyOf(feeds.keySet())) {
+            Feed gone = floors.containsKey(topic) ? null : feeds.remove(topic);
+            if (gone != null) reader.stopListening(topic, gone);
+        }
+        floors.forEach((topic, floor) -> feeds.computeIfAbsent(topic, first -> {
+            Feed feed = new Feed(topic, floor);
+            feed.follower = reader.listen(topic, feed);
+            return feed;
+        }));
+        followers = feeds.values().stream()
+                .flatMap(feed -> Stream.ofNullable(feed.follower))
+                .toList();
+    }
+
+    /** Completes once the heads have passed all records that were committed before this call. */
+    public CompletionStage<Void> sync() {
+        return CompletableFuture.allOf(followers.stream()
+                .map(follower -> follower.sync().toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** The offsets up to which this node has read. */
+    public Map<TopicIdPartition, Long> heads() {
+        return call(Dispatcher::heads);
+    }
+
+    /**
+     * A subscriber at the heads, without filters. Call {@link #sync} first, or it may get older records.
+     *
+     * @param onReady see {@link Subscriber#poll}
+     */
+    public Subscriber subscribe(Runnable onReady) {
+        Inbox inbox = call(rules -> rules.open(onReady));
+        return new Subscriber(this, inbox, null);
+    }
+
+    /** A subscriber that continues at the {@link Subscriber#position} of an earlier one, on any node. */
+    public Subscriber resume(Map<TopicIdPartition, Long> position, List<String> filters, Runnable onReady) {
+        Inbox inbox = call(rules -> rules.resume(position, filters, onReady));
+        return new Subscriber(this, inbox, null);
+    }
+
+    /** Reads one record again. Completes with null if it was deleted, and fails if its leader does not respond. */
+    public CompletionStage<@Nullable FetchedRecord> read(TopicIdPartition partition, long offset) {
+        String topic = context.metadata().image().topicNames().get(partition.topic());
+        if (topic == null) return CompletableFuture.completedFuture(null);
+        return context.topics()
+                .fetchAt(new TopicPartition(topic, partition.partition()), offset)
+                .handle((records, failure) -> {
+                    if (failure == null && !records.isEmpty())
+                        return records.get(0).getOffset() == offset ? records.get(0) : null;
+                    if (failure == null) throw Status.UNAVAILABLE.asRuntimeException();
+                    CallFailure why = CallFailure.of(failure);
+                    if (why.code() == Status.Code.OUT_OF_RANGE) return null;
+                    throw why;
+                });
+    }
+
+    /** How often a subscriber was too slow and fell back to the log. */
+    public long fallbacks() {
+        return call(Dispatcher::fallbacks);
+    }
+
+    @Override
+    public void close() {
+        setTopics(Map.of());
+    }
+
+    void run(Consumer<Dispatcher> change) {
+        call(rules -> {
+            change.accept(rules);
+            return rules;
+        });
+    }
+
+    /** Calls the rules under the lock, and runs their effects outside of it. */
+    <T extends @Nullable Object> T call(Function<Dispatcher, T> change) {
+        T result;
+        List<Runnable> ready;
+        List<Scan> scans;
+        synchronized (dispatcher) {
+            result = change.apply(dispatcher);
+            ready = dispatcher.takeReady();
+            scans = dispatcher.takeScans(context.settings().scansMax() - openScans);
+            openScans += scans.size();
+        }
+        ready.forEach(Runnable::run);
+        for (Scan scan : scans) context.system().executionContext().execute(() -> scan(scan));
+        return result;
+    }
+
+    private void scan(Scan scan) {
+        TopicPartition partition = new TopicPartition(scan.topic(), scan.partition().partition());
+        context.topics()
+                .fetch(FetchRequest.newBuilder()
+                        .setMaxBytes(context.settings().fetchBytes())
+                        .addPartitions(TopicCalls.from(partition, TopicCalls.at(scan.from()))))
+                .whenComplete((answers, failure) -> {
+                    if (failure != null) refused(scan, partition, CallFailure.of(failure));
+                    else if (answers.isEmpty()) retry(scan);
+                    else scanned(scan, partition, answers.get(0));
+                });
+    }
+
+    private void scanned(Scan scan, TopicPartition partition, PartitionRecords answer) {
+        if (answer.hasError()) refused(scan, partition, CallFailure.of(answer.getError()));
+        else if (answer.getNextOffset() <= scan.from()) retry(scan);
+        else endScan(rules -> rules.scanned(scan, answer.getRecordsList(), answer.getNextOffset()));
+    }
+
+    private void refused(Scan scan, TopicPartition partition, CallFailure why) {
+        if (why.code() != Status.Code.OUT_OF_RANGE) {
+            retry(scan);
+            return;
+        }
+        context.topics().allBounds(List.of(partition)).whenComplete((all, failure) -> {
+            TopicCalls.Bounds bounds = failure == null ? all.get(partition) : null;
+            if (bounds == null || bounds.start() <= scan.from()) retry(scan);
+            else
+                endScan(rules -> {
+                    int overtaken = rules.skipDeleted(scan, bounds.start());
+                    LOG.warn(
+                            "the records of {} from offset {} to below {} were deleted before {} subscribers had read them",
+                            partition,
+                            scan.from(),
+                            bounds.start(),
+                            overtaken);
+                });
+        });
+    }
+
+    private void retry(Scan scan) {
+        context.retryLater(() -> endScan(rules -> rules.scanFailed(scan)));
+    }
+
+    private void endScan(Consumer<Dispatcher> result) {
+        run(rules -> {
+            openScans--;
+            result.accept(rules);
+        });
+        reader.countMemory();
+    }
+
+    private final class Feed implements TopicFollower.Listener {
+        private final String topic;
+        private final Map<TopicIdPartition, Long> floors;
+
+        @Nullable
+        TopicFollower follower;
+
+        Feed(String topic, Map<TopicIdPartition, Long> floors) {
+            this.topic = topic;
+            this.floors = floors;
+        }
+
+        @Override
+        public void opened(TopicIdPartition partition, long offset) {
+            run(rules -> rules.addPartition(topic, partition, floors.getOrDefault(partition, 0L), offset));
+        }
+
+        @Override
+        public void read(TopicIdPartition partition, List<FetchedRecord> records, long nextOffset) {
+            for (List<FetchedRecord> slice : Lists.partition(records, RECORDS_PER_LOCK)) {
+                long next = slice.get(slice.size() - 1).getOffset() + 1;
+                run(rules -> rules.append(partition, slice, next));
+            }
+            run(rules -> rules.append(partition, List.of(), nextOffset));
+            reader.countMemory();
+        }
+
+        @Override
+        public void deleted(TopicId id) {
+            run(rules -> rules.removeTopic(id));
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package akkord.protocol.services.fanout;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.fanout.core.Inbox;
+import akkord.protocol.services.fanout.core.Match;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets each record that matches one of its filters once, in the order of the record's partition. The door polls only while its client
+ * can take more; a subscriber that is not polled holds bounded memory and loses nothing that retention keeps. One thread at a time.
+ */
+public final class Subscriber implements AutoCloseable {
+
+    private final FanOut fanOut;
+    private final Inbox inbox;
+    private final @Nullable TopicAccess access;
+
+    Subscriber(FanOut fanOut, Inbox inbox, @Nullable TopicAccess access) {
+        this.fanOut = fanOut;
+        this.inbox = inbox;
+        this.access = access;
+    }
+
+    /** If the subscriber is behind, the filter also matches the older records that it has yet to read. */
+    public void add(String filter) {
+        fanOut.run(rules -> rules.addFilter(inbox, filter));
+    }
+
+    public void remove(String filter) {
+        fanOut.run(rules -> rules.removeFilter(inbox, filter));
+    }
+
+    /**
+     * The next record, or null. For a new subscriber and after null, its {@code onReady} is called when there may be a record. That
+     * call comes on any thread, and must only schedule the next poll.
+     *
+     * @throws RuntimeException the client has lost its right to the topic, or its login has expired; see {@link CallFailure#of}
+     */
+    public @Nullable Match poll() {
+        if (access != null && access.isThrottled()) return null;
+        Match match = fanOut.<@Nullable Match>call(rules -> rules.poll(inbox));
+        if (access != null && match != null) access.admit(match.record());
+        return match;
+    }
+
+    /** For each partition, the offset below which all matching records have been polled. */
+    public Map<TopicIdPartition, Long> position() {
+        return fanOut.call(rules -> rules.position(inbox));
+    }
+
+    @Override
+    public void close() {
+        fanOut.run(rules -> rules.close(inbox));
+        if (access != null) access.close();
+    }
+}

@@ -1,0 +1,392 @@
+package akkord.protocol.services.fanout.core;
+
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.services.fanout.core.Inbox.Registration;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands the records of some partitions to inboxes: each matching record once, and in the order of its partition.
+ *
+ * <p>A partition's head is the offset up to which the node has read it. An inbox at the head gets records as they are appended. An
+ * inbox that is full keeps the offset of the first record that it missed. Once it is empty it waits for a scan of the log, which also
+ * serves all other inboxes that wait in the scanned range, until it is at the head again. When the node's memory limit is exceeded, the
+ * inboxes that were polled least recently are emptied and moved back.
+ *
+ * <p>After each call the shell takes {@link #takeReady} and {@link #takeScans}. Not thread-safe.
+ */
+public final class Dispatcher {
+
+    /** A read of the log. The shell answers with {@link #scanned}, {@link #skipDeleted} or {@link #scanFailed}. */
+    public record Scan(String topic, TopicIdPartition partition, long from) {}
+
+    private static final int MATCH_BYTES = 32;
+
+    private static final class Partition {
+        final String topic;
+        final TopicIdPartition id;
+        final long floor;
+        long head;
+
+        /** The inboxes that want records and are not at the head, by their offset. */
+        final NavigableMap<Long, Set<Inbox>> waiting = new TreeMap<>();
+
+        boolean isScanning;
+        long scans;
+        long sweptTo = Long.MAX_VALUE;
+
+        Partition(String topic, TopicIdPartition id, long floor, long head) {
+            this.topic = topic;
+            this.id = id;
+            this.floor = floor;
+            this.head = head;
+        }
+    }
+
+    private final FilterSyntax syntax;
+    private final BiFunction<String, FetchedRecord, @Nullable String> naming;
+    private final HeldBytes held;
+    private final FilterTrie<Registration> filters;
+    private final Map<TopicIdPartition, Partition> partitions = new HashMap<>();
+    private final Set<Inbox> inboxes = new HashSet<>();
+
+    /** The inboxes that hold records, the least recently polled first. */
+    private final Set<Inbox> holding = new LinkedHashSet<>();
+
+    private final Set<Partition> scansDue = new LinkedHashSet<>();
+    private List<Runnable> ready = new ArrayList<>();
+    private long fallbacks;
+
+    /** @param naming gives a record's name from its topic's name and the record; null hides the record from all subscribers */
+    public Dispatcher(FilterSyntax syntax, BiFunction<String, FetchedRecord, @Nullable String> naming, HeldBytes held) {
+        this.syntax = syntax;
+        this.naming = naming;
+        this.held = held;
+        filters = new FilterTrie<>(syntax);
+    }
+
+    /** @param floor where an inbox starts that is older than the partition, or whose position does not name it */
+    public void addPartition(String topic, TopicIdPartition id, long floor, long head) {
+        if (partitions.containsKey(id)) return;
+        Partition partition = new Partition(topic, id, floor, head);
+        partitions.put(id, partition);
+        for (Inbox inbox : inboxes) place(inbox, partition, Objects.requireNonNullElse(inbox.offset(id), floor));
+    }
+
+    public void removeTopic(TopicId topic) {
+        for (Partition partition : List.copyOf(partitions.values())) {
+            if (!partition.id.topic().equals(topic)) continue;
+            partitions.remove(partition.id);
+            scansDue.remove(partition);
+            for (Inbox inbox : inboxes) inbox.clearOffset(partition.id);
+        }
+    }
+
+    /** A new inbox at the heads. */
+    public Inbox open(Runnable onReady) {
+        Inbox inbox = new Inbox(onReady);
+        inboxes.add(inbox);
+        return inbox;
+    }
+
+    /** A new inbox at an earlier {@link #position}, which may be from another node and ahead of this node's heads. */
+    public Inbox resume(Map<TopicIdPartition, Long> position, Iterable<String> all, Runnable onReady) {
+        Inbox inbox = open(onReady);
+        for (String filter : all) addFilter(inbox, filter);
+        position.forEach(inbox::setOffset);
+        for (Partition partition : partitions.values())
+            place(inbox, partition, position.getOrDefault(partition.id, partition.floor));
+        return inbox;
+    }
+
+    public void close(Inbox inbox) {
+        if (!inboxes.remove(inbox)) return;
+        for (Registration each : inbox.registrations.values()) filters.remove(each.filter(), each);
+        inbox.registrations.clear();
+        while (take(inbox) != null) {
+            // Releases the records.
+        }
+        if (inbox.offsets != null)
+            for (TopicIdPartition id : inbox.offsets.keySet()) {
+                Partition partition = partitions.get(id);
+                if (partition != null) stopWaiting(inbox, partition);
+            }
+        inbox.offsets = null;
+    }
+
+    /** In a partition in which the inbox is behind, the filter also matches the older records that it has yet to read. */
+    public void addFilter(Inbox inbox, String filter) {
+        if (!inboxes.contains(inbox) || inbox.registrations.containsKey(filter)) return;
+        Registration registration = new Registration(inbox, List.of(filter));
+        inbox.registrations.put(filter, registration);
+        filters.add(filter, registration);
+    }
+
+    public void removeFilter(Inbox inbox, String filter) {
+        Registration registration = inbox.registrations.remove(filter);
+        if (registration != null) filters.remove(filter, registration);
+    }
+
+    /** The next record, or null; the inbox is then reported as ready when it has one. */
+    public @Nullable Match poll(Inbox inbox) {
+        Match match = take(inbox);
+        inbox.isIdle = match == null;
+        if (match == null && inbox.offsets != null)
+            for (Map.Entry<TopicIdPartition, Long> own : Map.copyOf(inbox.offsets).entrySet()) {
+                Partition partition = partitions.get(own.getKey());
+                if (partition != null) place(inbox, partition, own.getValue());
+            }
+        return match;
+    }
+
+    /** For each partition, the offset below which the inbox has polled all its records. */
+    public Map<TopicIdPartition, Long> position(Inbox inbox) {
+        Map<TopicIdPartition, Long> position = heads();
+        if (inbox.offsets != null) position.putAll(inbox.offsets);
+        if (inbox.matches != null)
+            for (Match match : inbox.matches)
+                position.merge(match.record().partition(), match.record().offset(), Math::min);
+        return position;
+    }
+
+    public Map<TopicIdPartition, Long> heads() {
+        Map<TopicIdPartition, Long> heads = new HashMap<>();
+        partitions.forEach((id, partition) -> heads.put(id, partition.head));
+        return heads;
+    }
+
+    /** The records from the partition's head to below {@code next}, which becomes the head. */
+    public void append(TopicIdPartition id, List<FetchedRecord> records, long next) {
+        Partition partition = partitions.get(id);
+        if (partition == null) return;
+        makeRoom();
+        long from = partition.head;
+        partition.head = next;
+        if (!filters.isEmpty())
+            for (FetchedRecord record : records) {
+                Offer offer = new Offer(partition, record);
+                if (offer.name != null)
+                    filters.match(offer.name, registration -> {
+                        Inbox inbox = registration.inbox();
+                        if (inbox.offset(id) == null && !offer.deliver(registration))
+                            inbox.setOffset(id, record.getOffset());
+                    });
+            }
+        if (from <= next) serve(partition, from, records, next);
+    }
+
+    public void scanned(Scan scan, List<FetchedRecord> records, long next) {
+        Partition partition = endScan(scan);
+        if (partition == null) return;
+        makeRoom();
+        serve(partition, scan.from(), records, Math.max(scan.from(), Math.min(next, partition.head)));
+    }
+
+    /** The scan began below the log's start. Moves the inboxes that wait there, and returns their number. */
+    public int skipDeleted(Scan scan, long logStart) {
+        Partition partition = endScan(scan);
+        if (partition == null) return 0;
+        List<Inbox> overtaken = takeWaiting(partition.waiting.headMap(logStart, false));
+        for (Inbox inbox : overtaken) place(inbox, partition, logStart);
+        return overtaken.size();
+    }
+
+    /** The scan is due again. */
+    public void scanFailed(Scan scan) {
+        endScan(scan);
+    }
+
+    /** At most one scan is open for each partition. */
+    public List<Scan> takeScans(int most) {
+        if (scansDue.isEmpty()) return List.of();
+        List<Scan> scans = new ArrayList<>();
+        for (var due = scansDue.iterator(); due.hasNext() && scans.size() < most; ) {
+            Partition partition = due.next();
+            due.remove();
+            NavigableMap<Long, Set<Inbox>> behind = partition.waiting.headMap(partition.head, false);
+            if (partition.isScanning || behind.isEmpty()) continue;
+            partition.isScanning = true;
+            scans.add(new Scan(partition.topic, partition.id, scanStart(partition, behind)));
+        }
+        return scans;
+    }
+
+    /** The callbacks of the inboxes that had no record and now have one. */
+    public List<Runnable> takeReady() {
+        if (ready.isEmpty()) return List.of();
+        List<Runnable> taken = ready;
+        ready = new ArrayList<>();
+        return taken;
+    }
+
+    public int inboxes() {
+        return inboxes.size();
+    }
+
+    /** How often an inbox was full or was emptied. */
+    public long fallbacks() {
+        return fallbacks;
+    }
+
+    /**
+     * Every other scan starts at the lowest offset, so that returning subscribers catch up with each other and then share their scans.
+     * The others sweep downwards over all waiting offsets, so that a long backlog delays no subscriber that is near the head.
+     */
+    private static long scanStart(Partition partition, NavigableMap<Long, Set<Inbox>> behind) {
+        if (partition.scans++ % 2 == 0) return behind.firstKey();
+        partition.sweptTo = Objects.requireNonNullElse(behind.lowerKey(partition.sweptTo), behind.lastKey());
+        return partition.sweptTo;
+    }
+
+    private @Nullable Partition endScan(Scan scan) {
+        Partition partition = partitions.get(scan.partition());
+        if (partition == null) return null;
+        partition.isScanning = false;
+        scansDue.add(partition);
+        return partition;
+    }
+
+    /** Hands a range of the log to the inboxes that wait inside it. */
+    private void serve(Partition partition, long from, List<FetchedRecord> records, long next) {
+        if (partition.waiting.isEmpty()) return;
+        List<Inbox> served = takeWaiting(partition.waiting.subMap(from, true, next, true));
+        FilterTrie<Registration> theirs = new FilterTrie<>(syntax);
+        for (Inbox inbox : served) for (Registration each : inbox.registrations.values()) theirs.add(each.filter(), each);
+        Map<Inbox, Long> fullAt = new LinkedHashMap<>();
+        if (!theirs.isEmpty())
+            for (FetchedRecord record : records) {
+                if (record.getOffset() >= next) break;
+                Offer offer = new Offer(partition, record);
+                if (offer.name != null)
+                    theirs.match(offer.name, registration -> {
+                        Inbox inbox = registration.inbox();
+                        boolean isDue = record.getOffset() >= Objects.requireNonNull(inbox.offset(partition.id))
+                                && !fullAt.containsKey(inbox);
+                        if (isDue && !offer.deliver(registration)) fullAt.put(inbox, record.getOffset());
+                    });
+            }
+        for (Inbox inbox : served) place(inbox, partition, fullAt.getOrDefault(inbox, next));
+    }
+
+    /** Sets the inbox's next offset. If that is not the head, an idle inbox waits for its records. */
+    private void place(Inbox inbox, Partition partition, long offset) {
+        stopWaiting(inbox, partition);
+        if (offset == partition.head) {
+            inbox.clearOffset(partition.id);
+            return;
+        }
+        inbox.setOffset(partition.id, offset);
+        if (!inbox.isIdle) return;
+        partition.waiting.computeIfAbsent(offset, first -> new LinkedHashSet<>()).add(inbox);
+        scansDue.add(partition);
+    }
+
+    private static void stopWaiting(Inbox inbox, Partition partition) {
+        Long offset = inbox.offset(partition.id);
+        Set<Inbox> there = offset == null ? null : partition.waiting.get(offset);
+        if (there != null && there.remove(inbox) && there.isEmpty()) partition.waiting.remove(offset);
+    }
+
+    private static List<Inbox> takeWaiting(Map<Long, Set<Inbox>> range) {
+        List<Inbox> taken = new ArrayList<>();
+        range.values().forEach(taken::addAll);
+        range.clear();
+        return taken;
+    }
+
+    private void makeRoom() {
+        while (held.isExceeded() && !holding.isEmpty()) {
+            Inbox inbox = holding.iterator().next();
+            Map<TopicIdPartition, Long> first = new HashMap<>();
+            for (Match match = take(inbox); match != null; match = take(inbox))
+                first.putIfAbsent(match.record().partition(), match.record().offset());
+            first.forEach((id, offset) -> {
+                Partition partition = partitions.get(id);
+                if (partition != null) place(inbox, partition, offset);
+            });
+            fallbacks++;
+        }
+    }
+
+    private @Nullable Match take(Inbox inbox) {
+        ArrayDeque<Match> matches = inbox.matches;
+        if (matches == null) return null;
+        Match match = matches.remove();
+        long weight = match.record().weight();
+        inbox.bytes -= weight;
+        held.add(-MATCH_BYTES - (--match.record().holders == 0 ? weight : 0));
+        holding.remove(inbox);
+        if (matches.isEmpty()) inbox.matches = null;
+        else holding.add(inbox);
+        return match;
+    }
+
+    /** One record on its way to the inboxes. It is copied at the first delivery. */
+    private final class Offer {
+        final Partition partition;
+        final FetchedRecord record;
+        final @Nullable String name;
+
+        @Nullable
+        SharedRecord shared;
+
+        Offer(Partition partition, FetchedRecord record) {
+            this.partition = partition;
+            this.record = record;
+            name = naming.apply(partition.topic, record);
+        }
+
+        /** False if the inbox is full. An empty inbox takes a record of any size. */
+        @SuppressWarnings("ReferenceEquality") // an offer has one copy of its record
+        boolean deliver(Registration registration) {
+            Inbox inbox = registration.inbox();
+            ArrayDeque<Match> matches = inbox.matches;
+            if (matches == null) {
+                matches = new ArrayDeque<>(4);
+                inbox.matches = matches;
+                holding.add(inbox);
+            } else if (matches.getLast().record() == shared) {
+                Match last = matches.removeLast();
+                List<String> all = new ArrayList<>(last.filters());
+                all.add(registration.filter());
+                matches.add(new Match(last.record(), all));
+                return true;
+            } else if (inbox.bytes >= held.inboxBytesMax()) {
+                fallbacks++;
+                return false;
+            }
+            if (shared == null)
+                shared = new SharedRecord(partition.topic, partition.id, Objects.requireNonNull(name), copy(record));
+            matches.add(new Match(shared, registration.filters()));
+            inbox.bytes += shared.weight();
+            held.add(MATCH_BYTES + (shared.holders++ == 0 ? shared.weight() : 0));
+            if (inbox.isIdle) ready.add(inbox.onReady);
+            inbox.isIdle = false;
+            return true;
+        }
+    }
+
+    /** A fetched record's key and value are views that would keep the whole buffer of the fetch alive. */
+    private static FetchedRecord copy(FetchedRecord record) {
+        try {
+            return FetchedRecord.parseFrom(record.toByteArray());
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException("protobuf reads what it writes", impossible);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package akkord.protocol.services.fanout.core;
+
+import akkord.protocol.domain.TopicIdPartition;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One subscriber's state in a {@link Dispatcher}. Collections exist only while they have elements, because a node may have tens of
+ * thousands of idle subscribers.
+ */
+public final class Inbox {
+
+    /** @param filters a list of one, which is shared by all matches of only this filter */
+    record Registration(Inbox inbox, List<String> filters) {
+        String filter() {
+            return filters.get(0);
+        }
+    }
+
+    final Runnable onReady;
+    final Map<String, Registration> registrations = new HashMap<>(2);
+
+    @Nullable
+    ArrayDeque<Match> matches;
+
+    long bytes;
+
+    /** The next offset in each partition in which the subscriber is not at the head. */
+    @Nullable
+    Map<TopicIdPartition, Long> offsets;
+
+    /** The last poll found nothing, so the next match calls {@link #onReady}. */
+    boolean isIdle = true;
+
+    Inbox(Runnable onReady) {
+        this.onReady = onReady;
+    }
+
+    @Nullable
+    Long offset(TopicIdPartition partition) {
+        return offsets == null ? null : offsets.get(partition);
+    }
+
+    void setOffset(TopicIdPartition partition, long offset) {
+        if (offsets == null) offsets = new HashMap<>(4);
+        offsets.put(partition, offset);
+    }
+
+    void clearOffset(TopicIdPartition partition) {
+        if (offsets == null) return;
+        offsets.remove(partition);
+        if (offsets.isEmpty()) offsets = null;
+    }
+}

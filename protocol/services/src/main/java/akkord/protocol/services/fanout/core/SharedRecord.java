@@ -1,0 +1,63 @@
+package akkord.protocol.services.fanout.core;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A record that all its subscribers on this node share. Its public methods may be called by any thread. */
+public final class SharedRecord {
+
+    /** The objects of a record or of a header. */
+    private static final int OBJECTS_BYTES = 200;
+
+    private final String topic;
+    private final TopicIdPartition partition;
+    private final String name;
+    private final FetchedRecord record;
+    private volatile @Nullable Object decoded;
+
+    /** The number of inboxes that hold the record. */
+    int holders;
+
+    public SharedRecord(String topic, TopicIdPartition partition, String name, FetchedRecord record) {
+        this.topic = topic;
+        this.partition = partition;
+        this.name = name;
+        this.record = record;
+    }
+
+    public String topic() {
+        return topic;
+    }
+
+    public TopicIdPartition partition() {
+        return partition;
+    }
+
+    /** The name that filters are matched against; usually the record's key. */
+    public String name() {
+        return name;
+    }
+
+    public FetchedRecord record() {
+        return record;
+    }
+
+    public long offset() {
+        return record.getOffset();
+    }
+
+    /** Keeps the door's immutable form of the record, so that it is not decoded again for each subscriber. */
+    public <T> T decoded(Class<T> form, Function<SharedRecord, T> decode) {
+        Object known = decoded;
+        if (form.isInstance(known)) return form.cast(known);
+        T fresh = decode.apply(this);
+        decoded = fresh;
+        return fresh;
+    }
+
+    long weight() {
+        return record.getSerializedSize() + name.length() + OBJECTS_BYTES * (1L + record.getHeadersCount());
+    }
+}
