@@ -77,11 +77,13 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.websocket.WebSocketEndpoint;
 import com.google.common.base.Suppliers;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -102,6 +104,7 @@ public final class NodeServices {
     private final GuardedServices guarded;
     private final Clients clients;
     private final HealthService health;
+    private final List<WebSocketEndpoint> webSockets = new CopyOnWriteArrayList<>();
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
     private final Supplier<SharedReader> sharedReader;
@@ -143,7 +146,9 @@ public final class NodeServices {
         guarded = new GuardedServices(all, MethodRights.rows(), guards(system, context, settings));
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients = new Clients(system);
+        clients = new Clients(system, services -> {
+            throw new UnsupportedOperationException("durable queues are not wired yet");
+        });
     }
 
     /**
@@ -190,6 +195,15 @@ public final class NodeServices {
     /** TLS, the authorizer and the quotas, for a door's sockets. */
     public DoorSecurity security() {
         return security;
+    }
+
+    /** Has the HTTP port serve a door's protocol over WebSocket. Call it while the door is prepared, before any door opens. */
+    public void addWebSocket(WebSocketEndpoint endpoint) {
+        webSockets.add(endpoint);
+    }
+
+    public List<WebSocketEndpoint> webSockets() {
+        return List.copyOf(webSockets);
     }
 
     public HealthService health() {
