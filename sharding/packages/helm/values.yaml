@@ -43,6 +43,10 @@ scram:
   # That user's name. It is a super user.
   admin: admin
 
+# Optional protocols to open on their usual ports, such as [stomp], or all of them. They have the TLS and logins of the gRPC port.
+protocols: []
+allProtocols: false
+
 # A Service for each pod and one to bootstrap from, for clients outside Kubernetes.
 external:
   enabled: false
@@ -57,6 +61,8 @@ external:
   nodePort: 30090
   # Also offers gRPC, HTTP and the console at the bootstrap Service.
   grpc: false
+  # Also offers the optional protocols at the bootstrap Service.
+  protocols: false
   # Of all these Services, and further ones for each pod's, in order.
   annotations: {}
   podServiceAnnotations: []

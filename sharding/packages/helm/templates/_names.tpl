@@ -36,6 +36,15 @@ curl --silent --show-error --insecure --noproxy 127.0.0.1 --max-time 2
 {{- with include "akkord.probeCertificate" . }} {{ . }}{{ end }} {{ include "akkord.scheme" . | lower }}://127.0.0.1:8080
 {{- end }}
 
+{{/* The ports of the optional protocols that are on, by name, as JSON. */}}
+{{- define "akkord.optionalPorts" -}}
+{{- $on := dict -}}
+{{- range $name, $port := dict "stomp" 61613 }}
+{{- if or $.Values.allProtocols (has $name $.Values.protocols) }}{{ $_ := set $on $name (toString $port) }}{{ end }}
+{{- end }}
+{{- toJson $on }}
+{{- end }}
+
 {{/* The size in the StatefulSet's volumeClaimTemplates, which Kubernetes does not allow to change. */}}
 {{- define "akkord.initialSize" -}}
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name -}}
@@ -48,7 +57,7 @@ curl --silent --show-error --insecure --noproxy 127.0.0.1 --max-time 2
 
 {{/* `helm upgrade --reuse-values` ignores values.yaml, so a release of the first chart lacks the later defaults. Every template begins with this. */}}
 {{- define "akkord.addDefaults" -}}
-{{- $defaults := dict "stopWaitSeconds" 1800 "allowedHosts" list "tls" (dict "clientAuth" "none") "scram" (dict "admin" "admin")
+{{- $defaults := dict "stopWaitSeconds" 1800 "allowedHosts" list "protocols" list "tls" (dict "clientAuth" "none") "scram" (dict "admin" "admin")
       "serviceMonitor" (dict "interval" "30s" "endpoint" dict)
       "external" (dict "type" "LoadBalancer" "port" 9094 "nodePort" 30090 "annotations" dict "podServiceAnnotations" list "loadBalancerSourceRanges" list) -}}
 {{- range $key, $default := $defaults }}

@@ -27,6 +27,9 @@ data:
       {{- end }}
       ]
       http.allowed-hosts = {{ concat $hosts .Values.allowedHosts | toJson }}
+      {{- range $name, $port := include "akkord.optionalPorts" . | fromJson }}
+      {{ $name }}.port = {{ $port }}
+      {{- end }}
       {{- if .Values.clusterSecretName }}
       cluster.secret-file = "/run/secrets/akkord-cluster/secret"
       {{- end }}

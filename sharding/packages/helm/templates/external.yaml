@@ -41,5 +41,10 @@ spec:
     {{- if and $external.grpc (not $ofPod) }}
     - {name: grpc, port: 8080, targetPort: grpc}
     {{- end }}
+    {{- if and $external.protocols (not $ofPod) }}
+    {{- range $protocol, $port := include "akkord.optionalPorts" $ | fromJson }}
+    - {name: {{ $protocol }}, port: {{ $port }}, targetPort: {{ $protocol }}}
+    {{- end }}
+    {{- end }}
 {{- end }}
 {{- end }}

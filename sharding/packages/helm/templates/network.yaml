@@ -10,6 +10,9 @@ spec:
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: grpc, port: 8080, targetPort: grpc}
+    {{- range $protocol, $port := include "akkord.optionalPorts" . | fromJson }}
+    - {name: {{ $protocol }}, port: {{ $port }}, targetPort: {{ $protocol }}}
+    {{- end }}
 ---
 # A name for each node, also before it is ready: it gets ready by finding the others.
 apiVersion: v1
@@ -39,7 +42,8 @@ spec:
     matchLabels: {{- include "akkord.labels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{port: 9092}, {port: 8080}{{ if .Values.external.enabled }}, {port: 9094}{{ end }}]
+    - ports: [{port: 9092}, {port: 8080}{{ if .Values.external.enabled }}, {port: 9094}{{ end }}
+        {{- range include "akkord.optionalPorts" . | fromJson }}, {port: {{ . }}}{{ end }}]
     - from:
         - podSelector:
             matchLabels: {{- include "akkord.labels" . | nindent 14 }}

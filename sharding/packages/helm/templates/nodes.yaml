@@ -73,6 +73,9 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: grpc, containerPort: 8080}
             - {name: cluster, containerPort: 25520}
+            {{- range $protocol, $port := include "akkord.optionalPorts" . | fromJson }}
+            - {name: {{ $protocol }}, containerPort: {{ $port }}}
+            {{- end }}
             {{- if .Values.external.enabled }}
             - {name: external, containerPort: 9094}
             {{- end }}

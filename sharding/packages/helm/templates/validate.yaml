@@ -12,6 +12,11 @@
 {{- if and .Values.serviceMonitor.enabled .Values.scram.secretName (not .Values.serviceMonitor.basicAuthSecretName) }}
 {{- fail "with scram, Prometheus must log in: set serviceMonitor.basicAuthSecretName" }}
 {{- end }}
+{{- range .Values.protocols }}
+{{- if not (hasKey (include "akkord.optionalPorts" $ | fromJson) .) }}
+{{- fail (print "protocols: there is no optional protocol " .) }}
+{{- end }}
+{{- end }}
 {{- if $external.enabled }}
 {{- if not (has $external.type (list "LoadBalancer" "NodePort" "ClusterIP")) }}
 {{- fail "external.type must be LoadBalancer, NodePort or ClusterIP" }}

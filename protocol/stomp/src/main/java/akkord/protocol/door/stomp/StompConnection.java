@@ -192,6 +192,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
                 version,
                 id,
                 new Declarations(client, client.queues()),
+                services.sharedReader(),
                 memory,
                 settings.subscriptions(),
                 this::fail);

@@ -3,6 +3,7 @@ package akkord.protocol.door.stomp.destination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.door.stomp.frame.StompException;
+import akkord.protocol.services.fanout.core.FilterSyntax;
 
 /** The value of a {@code destination} header. */
 public sealed interface Destination {
@@ -30,6 +31,9 @@ public sealed interface Destination {
     /** A destination whose messages are records of a topic. */
     sealed interface InTopic extends Destination {
         String topic();
+
+        /** The keys that a subscription receives, as a pattern of {@link FilterSyntax#AMQP}. */
+        String filter();
     }
 
     /**
@@ -39,14 +43,20 @@ public sealed interface Destination {
      */
     record Routed(String prefix, String topic, String key) implements InTopic {
 
-        /** The keys that a subscription to this destination receives. */
-        public KeyPattern pattern() {
-            return topic.equals(DIRECT_TOPIC) ? KeyPattern.exact(key) : KeyPattern.parse(key);
+        @Override
+        public String filter() {
+            return key;
         }
     }
 
     /** {@code /log/TOPIC}: all records of a plain topic. */
-    record Log(String topic) implements InTopic {}
+    record Log(String topic) implements InTopic {
+
+        @Override
+        public String filter() {
+            return FilterSyntax.AMQP.many();
+        }
+    }
 
     /** @throws StompException if the text names no destination */
     static Destination parse(String text) {
@@ -67,6 +77,8 @@ public sealed interface Destination {
         String key = rest(text, prefix);
         if (key.getBytes(UTF_8).length > KEY_BYTES_MAX)
             throw StompException.invalid("a routing key has at most " + KEY_BYTES_MAX + " bytes");
+        if (topic.equals(DIRECT_TOPIC) && FilterSyntax.AMQP.levels(key).stream().anyMatch(word -> word.equals("*") || word.equals("#")))
+            throw StompException.invalid(DIRECT_TOPIC + " has no wildcards; use /topic/");
         return new Routed(prefix, topic, key);
     }
 

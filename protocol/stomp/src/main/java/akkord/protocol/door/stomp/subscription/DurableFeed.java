@@ -20,8 +20,9 @@ import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.client.Acknowledgement;
 import akkord.protocol.services.client.QueueEvent;
 import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.fanout.core.FilterSyntax;
+import akkord.protocol.services.fanout.core.FilterTrie;
 import akkord.protocol.share.AckType;
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -35,7 +36,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ final class DurableFeed implements Feed {
     private final ActorSystem<?> system;
     private final Declarations declarations;
     private final Destination.InTopic destination;
-    private final Predicate<ByteString> keys;
+    private final FilterTrie<String> keys = new FilterTrie<>(FilterSyntax.AMQP);
     private final DurableGroup group;
     private final int prefetch;
     private final DoorConnection connection;
@@ -80,7 +80,7 @@ final class DurableFeed implements Feed {
         this.connection = context.connection();
         this.memory = context.memory();
         this.destination = destination;
-        this.keys = destination instanceof Destination.Routed routed ? routed.pattern() : key -> true;
+        keys.add(destination.filter(), destination.filter());
         this.group = group;
         this.prefetch = prefetch;
     }
@@ -125,7 +125,7 @@ final class DurableFeed implements Feed {
 
     private void onDelivered(QueueEvent.Delivery delivery, Listener listener) {
         Position position = new Position(delivery.partition().partition(), delivery.record().getOffset());
-        if (!keys.test(delivery.record().getKey())) {
+        if (!keys.matchesAny(delivery.record().getKey().toStringUtf8())) {
             settle(List.of(position), Outcome.ACK);
             return;
         }
@@ -147,7 +147,7 @@ final class DurableFeed implements Feed {
         memory.release(next.record().getSerializedSize());
         waitingBytes -= next.record().getSerializedSize();
         if (waitingBytes <= WAITING_BYTES_MAX) hasRoom.complete(null);
-        return Message.of(destination, next.partition().partition(), next.record(), next.count() - 1);
+        return Message.of(destination, next.partition().partition(), next.record(), next.count() > 1, next.count() - 1);
     }
 
     @Override

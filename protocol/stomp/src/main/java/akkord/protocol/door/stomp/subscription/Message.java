@@ -24,7 +24,7 @@ record Message(
         List<RecordHeader> headers,
         ByteString body) {
 
-    static Message of(Destination.InTopic from, int partition, FetchedRecord record, int failures) {
+    static Message of(Destination.InTopic from, int partition, FetchedRecord record, boolean redelivered, int failures) {
         ByteString key = record.hasKey() ? record.getKey() : null;
         String destination = from instanceof Destination.Routed routed ? routed.prefix() : "/log/" + from.topic();
         if (from instanceof Destination.Routed && key != null && HeaderMapping.isText(key)) {
@@ -35,7 +35,7 @@ record Message(
                 destination,
                 new Position(partition, record.getOffset()),
                 record.getTimestampMs(),
-                failures > 0,
+                redelivered,
                 failures,
                 key,
                 record.getHeadersList().stream()

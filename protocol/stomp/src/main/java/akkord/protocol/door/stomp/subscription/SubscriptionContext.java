@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akkord.protocol.door.stomp.destination.Declarations;
 import akkord.protocol.door.stomp.frame.Version;
 import akkord.protocol.net.DoorConnection;
+import akkord.protocol.services.fanout.SharedReader;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +19,7 @@ public record SubscriptionContext(
         Version version,
         String session,
         Declarations declarations,
+        SharedReader reader,
         SessionMemory memory,
         SubscriptionSettings settings,
         Consumer<Throwable> onFailure) {}

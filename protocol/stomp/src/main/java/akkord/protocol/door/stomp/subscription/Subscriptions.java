@@ -33,6 +33,9 @@ public final class Subscriptions {
 
     private static final long SUBSCRIPTION_BYTES = 1 << 10;
 
+    /** A pattern may need a node of the reader's trie for each of its characters. */
+    private static final long DESTINATION_CHAR_BYTES = 64;
+
     /** The actor and the streams of a share group's member. */
     private static final long DURABLE_BYTES = 32 << 10;
 
@@ -43,13 +46,13 @@ public final class Subscriptions {
     private final Executor eventLoop;
     private final Queues queues;
     /** By id, or by destination for a subscription of STOMP 1.0 that has no id. */
-    private final Map<String, Subscriber> byName = new HashMap<>();
+    private final Map<String, OpenSubscription> byName = new HashMap<>();
 
-    private final Map<Long, Subscriber> byNumber = new HashMap<>();
+    private final Map<Long, OpenSubscription> byNumber = new HashMap<>();
     /** The {@code /reply-queue/} destination of each {@code /temp-queue/}. */
     private final Map<String, String> replyQueues = new HashMap<>();
 
-    private final Set<Subscriber> mayHaveMessages = new LinkedHashSet<>();
+    private final Set<OpenSubscription> mayHaveMessages = new LinkedHashSet<>();
     private long lastNumber;
     private boolean isDeliveryScheduled;
 
@@ -71,12 +74,12 @@ public final class Subscriptions {
         int prefetchMax = context.settings().prefetchMax();
         int prefetch = asked == 0 ? prefetchMax : Math.min(asked, prefetchMax);
         if (!(destination instanceof Destination.InTopic topic)) {
-            Subscriber.Terms terms = admit(id, text, ackMode, prefetch, null);
+            OpenSubscription.Terms terms = admit(id, text, ackMode, prefetch, null);
             CompletionStage<QueueInfo> queue = context.declarations().queue((Destination.Queue) destination, frame);
             return start(terms, new QueueFeed(queues, queue, text, prefetch, eventLoop));
         }
         if (!isDurable(frame) || frame.flag("auto-delete", false))
-            return start(admit(id, text, ackMode, prefetch, null), new TopicFeed(context, topic, frame));
+            return start(admit(id, text, ackMode, prefetch, null), new TopicFeed(context, topic));
         DurableGroup group = group(frame, text);
         // Without prefetch-count, the group's default applies.
         return start(
@@ -92,7 +95,7 @@ public final class Subscriptions {
         return new DurableGroup(context, name == null ? frame.required("id") : name, destination);
     }
 
-    private Subscriber.Terms admit(
+    private OpenSubscription.Terms admit(
             @Nullable String id, String destination, AckMode ackMode, int prefetch, @Nullable DurableGroup group) {
         String name = Objects.requireNonNullElse(id, destination);
         if (byName.containsKey(name))
@@ -100,19 +103,19 @@ public final class Subscriptions {
         if (byName.size() >= context.settings().subscriptionsMax())
             throw StompException.tooLarge(
                     "the connection has " + byName.size() + " subscriptions (akkord.stomp.subscriptions-max)");
-        long bytes = (group == null ? SUBSCRIPTION_BYTES : DURABLE_BYTES) + 2L * (name.length() + destination.length());
+        long bytes = (group == null ? SUBSCRIPTION_BYTES : DURABLE_BYTES) + 2L * name.length() + DESTINATION_CHAR_BYTES * destination.length();
         context.memory().reserve(bytes);
-        return new Subscriber.Terms(++lastNumber, id, destination, ackMode, prefetch, bytes, group);
+        return new OpenSubscription.Terms(++lastNumber, id, destination, ackMode, prefetch, bytes, group);
     }
 
-    private CompletionStage<?> start(Subscriber.Terms terms, Feed feed) {
-        Subscriber subscriber = new Subscriber(context, terms, feed);
-        byName.put(Objects.requireNonNullElse(terms.id(), terms.destination()), subscriber);
-        byNumber.put(terms.number(), subscriber);
+    private CompletionStage<?> start(OpenSubscription.Terms terms, Feed feed) {
+        OpenSubscription subscription = new OpenSubscription(context, terms, feed);
+        byName.put(Objects.requireNonNullElse(terms.id(), terms.destination()), subscription);
+        byNumber.put(terms.number(), subscription);
         Feed.Listener listener = new Feed.Listener() {
             @Override
             public void onAvailable() {
-                wake(subscriber);
+                wake(subscription);
             }
 
             @Override
@@ -123,8 +126,8 @@ public final class Subscriptions {
         return feed.start(listener)
                 .thenRunAsync(
                         () -> {
-                            subscriber.startDelivering();
-                            wake(subscriber);
+                            subscription.startDelivering();
+                            wake(subscription);
                         },
                         eventLoop);
     }
@@ -137,7 +140,7 @@ public final class Subscriptions {
     /** Declares an exclusive queue, and subscribes to it with {@code tempQueue} as the id. */
     public CompletionStage<?> openReplyQueue(String tempQueue) {
         int prefetch = context.settings().prefetchMax();
-        Subscriber.Terms terms = admit(tempQueue, tempQueue, AckMode.AUTO, prefetch, null);
+        OpenSubscription.Terms terms = admit(tempQueue, tempQueue, AckMode.AUTO, prefetch, null);
         CompletionStage<QueueInfo> queue = queues.declare("", REPLY_QUEUE);
         return start(terms, new QueueFeed(queues, queue, tempQueue, prefetch, eventLoop))
                 .thenCompose(started -> queue)
@@ -149,30 +152,30 @@ public final class Subscriptions {
         boolean byDestination = context.version() == Version.V1_0 && frame.header("id") == null;
         String name = frame.required(byDestination ? "destination" : "id");
         boolean deletes = isDurable(frame);
-        Subscriber subscriber = replyQueues.containsKey(name) ? null : byName.remove(name);
-        if (subscriber == null && deletes && frame.header("destination") != null)
+        OpenSubscription subscription = replyQueues.containsKey(name) ? null : byName.remove(name);
+        if (subscription == null && deletes && frame.header("destination") != null)
             return group(frame, frame.required("destination")).delete();
-        if (subscriber == null)
+        if (subscription == null)
             throw new StompException(Status.Code.NOT_FOUND, "the connection has no subscription " + quoted(name));
-        DurableGroup group = subscriber.terms().group();
-        return subscriber
+        DurableGroup group = subscription.terms().group();
+        return subscription
                 .finish()
-                .thenRunAsync(() -> byNumber.remove(subscriber.terms().number()), eventLoop)
+                .thenRunAsync(() -> byNumber.remove(subscription.terms().number()), eventLoop)
                 .thenCompose(closed -> deletes && group != null
                         ? group.delete().thenRun(() -> {})
                         : CompletableFuture.completedFuture(null));
     }
 
-    private record Held(Subscriber subscriber, long delivery, Outcome outcome) {}
+    private record Held(OpenSubscription subscription, long delivery, Outcome outcome) {}
 
     /** Throws unless {@link #acknowledge} would accept these frames in this order. */
     public void checkAcknowledgements(List<Frame> frames) {
-        Map<Subscriber, NavigableSet<Long>> settled = new HashMap<>();
+        Map<OpenSubscription, NavigableSet<Long>> settled = new HashMap<>();
         for (Frame frame : frames) {
             Held held = held(frame);
-            NavigableSet<Long> earlier = settled.computeIfAbsent(held.subscriber(), first -> new TreeSet<>());
+            NavigableSet<Long> earlier = settled.computeIfAbsent(held.subscription(), first -> new TreeSet<>());
             boolean isCovered =
-                    held.subscriber().terms().ackMode() == AckMode.CLIENT && earlier.higher(held.delivery()) != null;
+                    held.subscription().terms().ackMode() == AckMode.CLIENT && earlier.higher(held.delivery()) != null;
             if (isCovered || !earlier.add(held.delivery()))
                 throw StompException.outOfOrder("the transaction acknowledges a message twice");
         }
@@ -181,8 +184,8 @@ public final class Subscriptions {
     /** Completes when the ACK or NACK is durable. */
     public CompletionStage<?> acknowledge(Frame frame) {
         Held held = held(frame);
-        wake(held.subscriber());
-        return held.subscriber().settle(held.delivery(), held.outcome());
+        wake(held.subscription());
+        return held.subscription().settle(held.delivery(), held.outcome());
     }
 
     /** A message id is the session, the subscription's number and the delivery's number. */
@@ -190,19 +193,19 @@ public final class Subscriptions {
         String id = frame.required(context.version() == Version.V1_2 ? "id" : "message-id");
         String[] parts = id.split("-", 3);
         boolean isOwn = parts.length == 3 && parts[0].equals(context.session());
-        Subscriber subscriber = isOwn ? byNumber.get(Longs.tryParse(parts[1])) : null;
+        OpenSubscription subscription = isOwn ? byNumber.get(Longs.tryParse(parts[1])) : null;
         Long delivery = isOwn ? Longs.tryParse(parts[2]) : null;
-        if (subscriber == null || delivery == null || !subscriber.holds(delivery))
+        if (subscription == null || delivery == null || !subscription.holds(delivery))
             throw new StompException(
                     Status.Code.NOT_FOUND,
                     "no message " + quoted(id) + " waits for an acknowledgement on this connection: it is unknown or settled,"
                             + " or its subscription has ended or has ack:auto");
-        if (frame.command() == Command.ACK) return new Held(subscriber, delivery, Outcome.ACK);
-        return new Held(subscriber, delivery, frame.flag("requeue", true) ? Outcome.REQUEUE : Outcome.REJECT);
+        if (frame.command() == Command.ACK) return new Held(subscription, delivery, Outcome.ACK);
+        return new Held(subscription, delivery, frame.flag("requeue", true) ? Outcome.REQUEUE : Outcome.REJECT);
     }
 
-    private void wake(Subscriber subscriber) {
-        mayHaveMessages.add(subscriber);
+    private void wake(OpenSubscription subscription) {
+        mayHaveMessages.add(subscription);
         deliverSoon();
     }
 
@@ -219,8 +222,8 @@ public final class Subscriptions {
         Channel channel = context.connection().channel();
         try {
             while (!mayHaveMessages.isEmpty() && channel.isWritable()) {
-                Iterator<Subscriber> first = mayHaveMessages.iterator();
-                Subscriber next = first.next();
+                Iterator<OpenSubscription> first = mayHaveMessages.iterator();
+                OpenSubscription next = first.next();
                 first.remove();
                 if (next.takeTurn()) mayHaveMessages.add(next);
             }
@@ -233,12 +236,12 @@ public final class Subscriptions {
     /** For DISCONNECT: completes when all unacknowledged messages are back in their queues. */
     public CompletionStage<?> finish() {
         return CompletableFuture.allOf(byNumber.values().stream()
-                .map(subscriber -> subscriber.finish().toCompletableFuture())
+                .map(subscription -> subscription.finish().toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     }
 
     public void close() {
-        byNumber.values().forEach(Subscriber::close);
+        byNumber.values().forEach(OpenSubscription::close);
         mayHaveMessages.clear();
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** One subscription: writes its feed's messages as frames, and remembers those that the client must acknowledge. Event loop only. */
-final class Subscriber {
+final class OpenSubscription {
 
     /** An entry of {@link #unacknowledged}. */
     private static final long ENTRY_BYTES = 96;
@@ -55,7 +55,7 @@ final class Subscriber {
             long heapBytes,
             @Nullable DurableGroup group) {}
 
-    Subscriber(SubscriptionContext context, Terms terms, Feed feed) {
+    OpenSubscription(SubscriptionContext context, Terms terms, Feed feed) {
         this.context = context;
         this.terms = terms;
         this.feed = feed;
