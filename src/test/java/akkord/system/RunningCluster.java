@@ -83,6 +83,15 @@ final class RunningCluster implements AutoCloseable {
         return cluster.startAll();
     }
 
+    /** Node N serves STOMP on {@code firstPort} + N - 1. */
+    static RunningCluster withStomp(Path folder, int count, int firstPort, String... options) {
+        RunningCluster cluster = new RunningCluster(folder);
+        for (int index = 0; index < count; index++)
+            cluster.add(Stream.concat(Stream.of(options), Stream.of("--stomp-port=" + (firstPort + index)))
+                    .toArray(String[]::new));
+        return cluster.startAll();
+    }
+
     private RunningCluster startAll() {
         try {
             node(1).begin();

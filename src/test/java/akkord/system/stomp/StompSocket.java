@@ -11,7 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** The JDK's WebSocket, with each message and its end as a string. */
-final class StompSocket implements WebSocket.Listener, AutoCloseable {
+public final class StompSocket implements WebSocket.Listener, AutoCloseable {
 
     /** Precedes a binary message. */
     static final String BINARY = "binary ";
@@ -25,7 +25,7 @@ final class StompSocket implements WebSocket.Listener, AutoCloseable {
     private final StringBuilder parts = new StringBuilder();
     private WebSocket socket;
 
-    static StompSocket open(WebSocket.Builder builder, URI uri) {
+    public static StompSocket open(WebSocket.Builder builder, URI uri) {
         StompSocket client = new StompSocket();
         client.socket = builder.buildAsync(uri, client).join();
         return client;
@@ -35,11 +35,11 @@ final class StompSocket implements WebSocket.Listener, AutoCloseable {
         return socket.getSubprotocol();
     }
 
-    void send(String text) {
+    public void send(String text) {
         socket.sendText(text, true).join();
     }
 
-    String next() {
+    public String next() {
         try {
             return messages.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException unexpected) {

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -338,7 +339,7 @@ class StompTest {
         assertThat(node.run("consume", "written", "--from=beginning", "--max=1", "--output=json").out()).contains("trace", "a:b\\nc");
         URI stream = URI.create("http://" + node.server() + "/topics/written/stream?from=beginning&format=text");
         try (var lines = HTTP.send(HttpRequest.newBuilder(stream).build(), HttpResponse.BodyHandlers.ofLines()).body()) {
-            assertThat(lines.filter(line -> line.contains("größe")).findFirst().orElseThrow()).contains("trace", "a:b\\nc");
+            assertThat(lines.filter(line -> line.contains("größe")).findFirst().orElseThrow()).contains("trace", "YTpiCmM=");
         }
     }
 
@@ -367,7 +368,7 @@ class StompTest {
         HTTP.send(
                 HttpRequest.newBuilder(URI.create("http://" + node.server() + "/topics/read"))
                         .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString("{\"records\":[{\"value\":1,\"headers\":{\"trace\":\"9\"}}]}"))
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"records\":[{\"value\":1,\"headers\":[{\"key\":\"trace\",\"value\":\"OQ==\"}]}]}"))
                         .build(),
                 HttpResponse.BodyHandlers.discarding());
         assertThat(log.message().headers()).containsEntry("trace", "9");
@@ -382,7 +383,7 @@ class StompTest {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
             ConsumerRecord<String, String> first = consumer.poll(WITHIN).iterator().next();
-            consumer.close(org.apache.kafka.clients.consumer.CloseOptions.timeout(Duration.ZERO));
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
             return first;
         }
     }
