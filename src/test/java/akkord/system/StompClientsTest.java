@@ -42,7 +42,8 @@ class StompClientsTest {
     void stompPyWorksInEachVersion() {
         Debian.needs("python3-stomp", "/usr/lib/python3/dist-packages/stomp/__init__.py");
 
-        Ran ran = Ran.of(new ProcessBuilder("/usr/bin/python3", "-B", "" + CLIENTS.resolve("stomp/client.py"), "" + PORT));
+        Ran ran = Ran.of(
+                new ProcessBuilder("/usr/bin/python3", "-B", "" + CLIENTS.resolve("stomp/client.py"), "" + PORT));
 
         assertThat(ran.succeeded().out()).isEqualTo("STOMP 10 holds\nSTOMP 11 holds\nSTOMP 12 holds\n");
     }

@@ -40,7 +40,11 @@ class StompFailoverTest {
 
     @Test
     void everyMessageWithAReceiptIsDeliveredAndNoneAfterItsAckWasConfirmed(@TempDir Path folder) throws Exception {
-        try (RunningCluster cluster = RunningCluster.withStomp(folder, NODES, firstPort, "-Dbroker.default.replication.factor=3",
+        try (RunningCluster cluster = RunningCluster.withStomp(
+                        folder,
+                        NODES,
+                        firstPort,
+                        "-Dbroker.default.replication.factor=3",
                         "-Dbroker.min.insync.replicas=2");
                 StompClient follower = StompClient.open(firstPort + 2).connect().subscribe("/topic/events");
                 StompClient idle = StompClient.open(firstPort + 1).connect()) {
@@ -53,7 +57,10 @@ class StompFailoverTest {
             cluster.node(1).kill9();
             awaitProgress();
             cluster.node(1).restart();
-            Eventually.holds("node 2 can stop", WITHIN, () -> cluster.node(3).run("cluster", "can-stop", "2").exitCode() == 0);
+            Eventually.holds(
+                    "node 2 can stop",
+                    WITHIN,
+                    () -> cluster.node(3).run("cluster", "can-stop", "2").exitCode() == 0);
             cluster.node(2).stop();
             awaitProgress();
             isSending = false;
@@ -92,8 +99,8 @@ class StompFailoverTest {
     }
 
     private void consume(StompClient client) {
-        Received subscribed =
-                client.request("SUBSCRIBE", "", "id:s", "destination:/queue/jobs", "ack:client-individual", "prefetch-count:5");
+        Received subscribed = client.request(
+                "SUBSCRIBE", "", "id:s", "destination:/queue/jobs", "ack:client-individual", "prefetch-count:5");
         if (!isReceipt(subscribed)) return;
         for (Received next = client.next(); next.command().equals("MESSAGE"); next = client.next()) {
             if (acknowledged.contains(next.body())) deliveredAfterAck.add(next.body());

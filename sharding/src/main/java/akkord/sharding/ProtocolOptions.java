@@ -18,7 +18,9 @@ final class ProtocolOptions {
 
     private final Map<OptionalProtocol, OptionSpec> ports = new EnumMap<>(OptionalProtocol.class);
 
-    @Option(names = ALL, description = "Open the usual port of each optional protocol, unless its own flag says otherwise.")
+    @Option(
+            names = ALL,
+            description = "Open the usual port of each optional protocol, unless its own flag says otherwise.")
     private boolean all;
 
     @Spec(Spec.Target.MIXEE)

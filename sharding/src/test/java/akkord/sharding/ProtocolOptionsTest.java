@@ -32,7 +32,9 @@ class ProtocolOptionsTest {
 
     @Test
     void allProtocolsOpensTheUsualPortsUnlessAFlagSaysOtherwise() {
-        assertThat(ports("--all-protocols")).containsOnlyKeys(OptionalProtocol.values()).containsEntry(STOMP, 61613);
+        assertThat(ports("--all-protocols"))
+                .containsOnlyKeys(OptionalProtocol.values())
+                .containsEntry(STOMP, 61613);
         assertThat(ports("--all-protocols", "--stomp-port", "4711")).containsEntry(STOMP, 4711);
         assertThat(ports("--all-protocols", "--stomp-port", "off")).doesNotContainKey(STOMP);
     }

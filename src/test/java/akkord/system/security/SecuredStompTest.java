@@ -4,11 +4,14 @@ import static akkord.system.security.SecuredSettings.ADMIN;
 import static akkord.system.security.SecuredSettings.ADMIN_PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.security.tls.TlsContexts;
+import akkord.protocol.security.tls.TlsSettings;
 import akkord.system.Eventually;
 import akkord.system.Ports;
 import akkord.system.RunningNode;
 import akkord.system.stomp.StompClient;
 import akkord.system.stomp.StompClient.Received;
+import akkord.system.stomp.StompSocket;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,9 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import akkord.protocol.security.tls.TlsContexts;
-import akkord.protocol.security.tls.TlsSettings;
-import akkord.system.stomp.StompSocket;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -44,7 +44,8 @@ class SecuredStompTest {
 
     private static final int PORT = Ports.free();
     private static final Duration WITHIN = Duration.ofSeconds(90);
-    private static final String AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+    private static final String AUTHORIZER =
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
     private static SecuredSettings settings;
     private static RunningNode node;
@@ -68,9 +69,11 @@ class SecuredStompTest {
 
     @Test
     void aClientNeedsAPasswordOrAToken() throws Exception {
-        for (List<String> wrong : List.of(List.<String>of(), List.of("login:guest", "passcode:guest"), List.of("passcode:no-token")))
+        for (List<String> wrong :
+                List.of(List.<String>of(), List.of("login:guest", "passcode:guest"), List.of("passcode:no-token")))
             try (StompClient client = open()) {
-                assertThat(client.tryConnect(wrong.toArray(String[]::new)).header("code")).isEqualTo("UNAUTHENTICATED");
+                assertThat(client.tryConnect(wrong.toArray(String[]::new)).header("code"))
+                        .isEqualTo("UNAUTHENTICATED");
             }
         try (StompClient client = open().connect("passcode:" + settings.issuer().token(ADMIN))) {
             client.send("/topic/by-token", "");
@@ -81,12 +84,21 @@ class SecuredStompTest {
     void aUserWithoutRightsIsRefusedEveryDestination() throws Exception {
         SecuredSettings.addUser(admin, "nobody", "secret");
         try (StompClient owner = asAdmin()) {
-            owner.send("/queue/payroll", "secret").send("/topic/payroll", "secret").send("/exchange/amq.direct/payroll", "secret");
+            owner.send("/queue/payroll", "secret")
+                    .send("/topic/payroll", "secret")
+                    .send("/exchange/amq.direct/payroll", "secret");
             owner.subscribe("/topic/payroll", "durable:true").call("DISCONNECT");
         }
         List<String> destinations = List.of(
-                "/queue/payroll", "/queue/new", "/amq/queue/payroll", "/reply-queue/payroll", "/topic/payroll",
-                "/exchange/amq.topic/payroll", "/exchange/amq.direct/payroll", "/log/payroll", "/log/amq.topic");
+                "/queue/payroll",
+                "/queue/new",
+                "/amq/queue/payroll",
+                "/reply-queue/payroll",
+                "/topic/payroll",
+                "/exchange/amq.topic/payroll",
+                "/exchange/amq.direct/payroll",
+                "/log/payroll",
+                "/log/amq.topic");
 
         for (String destination : destinations) {
             assertDenied("SEND", "destination:" + destination);
@@ -96,13 +108,16 @@ class SecuredStompTest {
         assertDenied("SUBSCRIBE", "destination:/queue/temporary", "id:s", "exclusive:true");
         assertDenied("SEND", "destination:/topic/payroll", "reply-to:/temp-queue/r");
         assertDenied("UNSUBSCRIBE", "destination:/topic/payroll", "id:s", "durable:true");
-        Eventually.holds("the audit log names the user", WITHIN, () -> node.logTail().contains("refused principal=\"User:nobody\""));
+        Eventually.holds("the audit log names the user", WITHIN, () -> node.logTail()
+                .contains("refused principal=\"User:nobody\""));
     }
 
     private static void assertDenied(String command, String... headers) throws IOException {
         try (StompClient client = open().connect("login:nobody", "passcode:secret")) {
             Received response = client.request(command, "", headers);
-            assertThat(response.header("code")).as("%s %s: %s", command, List.of(headers), response).isEqualTo("PERMISSION_DENIED");
+            assertThat(response.header("code"))
+                    .as("%s %s: %s", command, List.of(headers), response)
+                    .isEqualTo("PERMISSION_DENIED");
         }
     }
 
@@ -113,7 +128,8 @@ class SecuredStompTest {
                 new ResourcePattern(ResourceType.TOPIC, "amq.topic", PatternType.LITERAL),
                 new AccessControlEntry("User:reader", "*", AclOperation.READ, AclPermissionType.ALLOW));
         admin.createAcls(List.of(read)).all().get();
-        try (StompClient reader = open().connect("login:reader", "passcode:secret").subscribe("/topic/news");
+        try (StompClient reader =
+                        open().connect("login:reader", "passcode:secret").subscribe("/topic/news");
                 StompClient writer = asAdmin().send("/topic/news", "allowed")) {
             assertThat(reader.bodies(1)).containsExactly("allowed");
 
@@ -127,11 +143,13 @@ class SecuredStompTest {
     /** The HTTP port stops reading a connection without credentials after 128 KiB. */
     @Test
     void aWebSocketLogsInWithConnect() {
-        Map<String, String> trust = Map.of("ssl.truststore.location", settings.authority().certificate().toString());
+        Map<String, String> trust = Map.of(
+                "ssl.truststore.location", settings.authority().certificate().toString());
         HttpClient https = HttpClient.newBuilder()
                 .sslContext(TlsContexts.of(TlsSettings.of(trust::get)).current().context())
                 .build();
-        try (StompSocket socket = StompSocket.open(https.newWebSocketBuilder(), URI.create("wss://" + node.server() + "/stomp"))) {
+        try (StompSocket socket =
+                StompSocket.open(https.newWebSocketBuilder(), URI.create("wss://" + node.server() + "/stomp"))) {
             socket.send(StompClient.frame("CONNECT", "", "login:" + ADMIN, "passcode:" + ADMIN_PASSWORD));
             assertThat(socket.next()).startsWith("CONNECTED");
             socket.send(StompClient.frame("SEND", "x".repeat(500_000), "destination:/topic/large", "receipt:r"));
@@ -144,13 +162,21 @@ class SecuredStompTest {
         SecuredSettings mutual = new SecuredSettings(folder);
         int port = Ports.free();
         String option = mutual.option(
-                AUTHORIZER, "listener.security.protocol.map=MAIN:SSL", "ssl.client.auth=required", "super.users=User:CN=owner,O=Tests");
+                AUTHORIZER,
+                "listener.security.protocol.map=MAIN:SSL",
+                "ssl.client.auth=required",
+                "super.users=User:CN=owner,O=Tests");
         try (RunningNode other = RunningNode.start(folder.resolve("node"), option, "--stomp-port=" + port)) {
             for (String user : List.of("owner", "stranger")) {
                 Map<String, String> keys = Map.of(
-                        "ssl.keystore.type", "PEM", "ssl.keystore.location", mutual.authority().issue(user).store().toString());
-                try (StompClient client = new StompClient(mutual.authority().connect("127.0.0.1:" + port, keys)).connect()) {
-                    assertThat(client.request("SEND", "", "destination:/topic/a").header("code"))
+                        "ssl.keystore.type",
+                        "PEM",
+                        "ssl.keystore.location",
+                        mutual.authority().issue(user).store().toString());
+                try (StompClient client =
+                        new StompClient(mutual.authority().connect("127.0.0.1:" + port, keys)).connect()) {
+                    assertThat(client.request("SEND", "", "destination:/topic/a")
+                                    .header("code"))
                             .as(other.logTail())
                             .isEqualTo(user.equals("owner") ? null : "PERMISSION_DENIED");
                 }

@@ -65,7 +65,8 @@ public final class StompClient implements AutoCloseable {
     }
 
     public Received tryConnect(String... headers) {
-        return write(frame("CONNECT", "", with(headers, "accept-version:1.2", "host:/"))).read();
+        return write(frame("CONNECT", "", with(headers, "accept-version:1.2", "host:/")))
+                .read();
     }
 
     public static String frame(String command, String body, String... headers) {
@@ -147,7 +148,8 @@ public final class StompClient implements AutoCloseable {
             Map<String, String> headers = new LinkedHashMap<>();
             for (String line = until('\n'); !line.isEmpty(); line = until('\n'))
                 headers.putIfAbsent(line.substring(0, line.indexOf(':')), line.substring(line.indexOf(':') + 1));
-            String counted = new String(in.readNBytes(Integer.parseInt(headers.getOrDefault("content-length", "0"))), UTF_8);
+            String counted =
+                    new String(in.readNBytes(Integer.parseInt(headers.getOrDefault("content-length", "0"))), UTF_8);
             return new Received(command, headers, counted + until(0));
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);

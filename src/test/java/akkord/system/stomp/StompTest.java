@@ -53,7 +53,8 @@ class StompTest {
 
     private static final int PORT = Ports.free();
     private static final Duration WITHIN = Duration.ofSeconds(90);
-    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final String[] DURABLE = {"durable:true", "auto-delete:false", "ack:client-individual"};
 
     private static RunningNode node;
@@ -101,7 +102,8 @@ class StompTest {
             publisher.write(frame("SEND", key, "destination:/topic/" + key));
         publisher.send("/exchange/amq.direct/shop", "direct");
 
-        assertThat(one.message().headers()).contains(entry("destination", "/topic/shop.eu.paid"), entry("subscription", "s"));
+        assertThat(one.message().headers())
+                .contains(entry("destination", "/topic/shop.eu.paid"), entry("subscription", "s"));
         assertThat(one.bodies(1)).containsExactly("shop.us.paid");
         assertThat(any.bodies(4)).containsExactly("shop.eu.paid", "shop", "shop.eu.x.paid", "shop.us.paid");
         assertThat(direct.bodies(1)).containsExactly("direct");
@@ -115,7 +117,8 @@ class StompTest {
         Received again = reader.nack(reader.message()).message();
         Received second = reader.ack(again).message();
 
-        assertThat(List.of(again.body(), again.header("redelivered"), second.body())).containsExactly("a", "true", "b");
+        assertThat(List.of(again.body(), again.header("redelivered"), second.body()))
+                .containsExactly("a", "true", "b");
         assertThat(reader.nack(second, "requeue:false").bodies(1)).containsExactly("c");
     }
 
@@ -150,7 +153,8 @@ class StompTest {
         second.ack(first).call("DISCONNECT");
 
         StompClient third = connect().subscribe("/topic/kept.*", DURABLE);
-        assertThat(third.message().headers()).contains(entry("destination", "/topic/kept.2"), entry("redelivered", "true"));
+        assertThat(third.message().headers())
+                .contains(entry("destination", "/topic/kept.2"), entry("redelivered", "true"));
         third.call("UNSUBSCRIBE", "id:s", "durable:true");
         publisher.send("/topic/kept.3", "missed");
         third.subscribe("/topic/kept.*", DURABLE);
@@ -161,8 +165,8 @@ class StompTest {
     @Test
     void aDurableSubscriptionHoldsAMessageLongerThanItsGroupsLock() throws Exception {
         try (Admin admin = Admin.create(kafka())) {
-            AlterConfigOp lock =
-                    new AlterConfigOp(new ConfigEntry("share.record.lock.duration.ms", "3000"), AlterConfigOp.OpType.SET);
+            AlterConfigOp lock = new AlterConfigOp(
+                    new ConfigEntry("share.record.lock.duration.ms", "3000"), AlterConfigOp.OpType.SET);
             ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "stomp:s:/topic/held");
             admin.incrementalAlterConfigs(Map.of(group, List.of(lock))).all().get();
         }
@@ -180,14 +184,19 @@ class StompTest {
         for (String body : List.of("a", "b", "c", "d")) publisher.send("/queue/jobs", body);
 
         StompClient first = connect().subscribe("/queue/jobs", "ack:client", "prefetch-count:3");
-        assertThat(first.message().headers()).contains(entry("destination", "/queue/jobs"), entry("redelivered", "false"));
+        assertThat(first.message().headers())
+                .contains(entry("destination", "/queue/jobs"), entry("redelivered", "false"));
         first.ack(first.message());
         assertThat(first.bodies(2)).containsExactly("c", "d");
         first.close();
 
         StompClient second = connect().subscribe("/amq/queue/jobs");
         Received again = second.message();
-        assertThat(List.of(again.body(), again.header("redelivered"), second.message().body())).containsExactly("c", "true", "d");
+        assertThat(List.of(
+                        again.body(),
+                        again.header("redelivered"),
+                        second.message().body()))
+                .containsExactly("c", "true", "d");
         second.call("DISCONNECT");
         assertOnlyLaterMessagesAreIn("/queue/jobs");
     }
@@ -196,7 +205,11 @@ class StompTest {
     void nackRequeuesAMessageOrMakesItADeadLetter() {
         StompClient dead = connect().subscribe("/queue/dead");
         StompClient worker = connect()
-                .subscribe("/queue/failing", "ack:client-individual", "x-dead-letter-exchange:", "x-dead-letter-routing-key:dead")
+                .subscribe(
+                        "/queue/failing",
+                        "ack:client-individual",
+                        "x-dead-letter-exchange:",
+                        "x-dead-letter-routing-key:dead")
                 .send("/queue/failing", "poison");
 
         Received again = worker.nack(worker.message()).message();
@@ -214,7 +227,10 @@ class StompTest {
                 .send("/queue/urgent", "high", "priority:4");
 
         assertThat(client.subscribe("/queue/urgent").bodies(2)).containsExactly("high", "low");
-        assertError(connect().request("SEND", "", "destination:/queue/urgent", "x-max-priority:9"), "ALREADY_EXISTS", "other options");
+        assertError(
+                connect().request("SEND", "", "destination:/queue/urgent", "x-max-priority:9"),
+                "ALREADY_EXISTS",
+                "other options");
     }
 
     @Test
@@ -243,8 +259,9 @@ class StompTest {
         server.send(replyTo, "pong");
 
         assertThat(replyTo).startsWith("/reply-queue/");
-        assertThat(requester.message()).satisfies(reply -> assertThat(List.of(reply.body(), reply.header("subscription")))
-                .containsExactly("pong", "/temp-queue/answers"));
+        assertThat(requester.message())
+                .satisfies(reply -> assertThat(List.of(reply.body(), reply.header("subscription")))
+                        .containsExactly("pong", "/temp-queue/answers"));
         requester.call("DISCONNECT");
         awaitGone(replyTo.replace("/reply-queue/", ""));
         server.send(replyTo, "discarded without an error");
@@ -265,7 +282,9 @@ class StompTest {
     private void awaitGone(String queue) {
         Eventually.holds("the queue is deleted", WITHIN, () -> {
             try (StompClient probe = StompClient.open(PORT).connect()) {
-                return "NOT_FOUND".equals(probe.request("SEND", "", "destination:/amq/queue/" + queue).header("code"));
+                return "NOT_FOUND"
+                        .equals(probe.request("SEND", "", "destination:/amq/queue/" + queue)
+                                .header("code"));
             }
         });
     }
@@ -276,15 +295,21 @@ class StompTest {
         StompClient reader = connect().subscribe("/topic/output");
         Received task = worker.message();
 
-        worker.call("BEGIN", "transaction:t").send("/topic/output", "aborted", "transaction:t").ack(task, "transaction:t");
+        worker.call("BEGIN", "transaction:t")
+                .send("/topic/output", "aborted", "transaction:t")
+                .ack(task, "transaction:t");
         worker.call("ABORT", "transaction:t");
-        worker.call("BEGIN", "transaction:t").send("/topic/output", "committed", "transaction:t").ack(task, "transaction:t");
+        worker.call("BEGIN", "transaction:t")
+                .send("/topic/output", "committed", "transaction:t")
+                .ack(task, "transaction:t");
         worker.call("BEGIN", "transaction:open").send("/topic/output", "never committed", "transaction:open");
         worker.send("/topic/output", "outside").call("COMMIT", "transaction:t").call("DISCONNECT");
         reader.send("/topic/output", "last");
 
         List<String> bodies = reader.bodies(3);
-        assertThat(bodies).containsExactlyInAnyOrder("outside", "committed", "last").containsSubsequence("outside", "committed");
+        assertThat(bodies)
+                .containsExactlyInAnyOrder("outside", "committed", "last")
+                .containsSubsequence("outside", "committed");
         assertOnlyLaterMessagesAreIn("/queue/input");
     }
 
@@ -292,7 +317,9 @@ class StompTest {
     void aCommitWhoseMessageIsRefusedAcknowledgesNothing() {
         StompClient worker = connect().send("/queue/unfinished", "task").subscribe("/queue/unfinished", "ack:client");
 
-        worker.call("BEGIN", "transaction:t").ack(worker.message(), "transaction:t").send("/amq/queue/none", "", "transaction:t");
+        worker.call("BEGIN", "transaction:t")
+                .ack(worker.message(), "transaction:t")
+                .send("/amq/queue/none", "", "transaction:t");
 
         assertError(worker.request("COMMIT", "", "transaction:t"), "NOT_FOUND", "none");
         assertThat(connect().subscribe("/queue/unfinished").bodies(1)).containsExactly("task");
@@ -301,9 +328,14 @@ class StompTest {
     @Test
     void framesThatArriveBeforeTheSocketClosesAreCarriedOut() {
         StompClient hasty = connect();
-        List<String> bodies = IntStream.range(0, 1500).mapToObj(Integer::toString).toList();
+        List<String> bodies =
+                IntStream.range(0, 1500).mapToObj(Integer::toString).toList();
 
-        hasty.write(String.join("", bodies.stream().map(body -> frame("SEND", body, "destination:/queue/hasty")).toList()));
+        hasty.write(String.join(
+                "",
+                bodies.stream()
+                        .map(body -> frame("SEND", body, "destination:/queue/hasty"))
+                        .toList()));
         hasty.close();
 
         assertThat(connect().subscribe("/queue/hasty").bodies(bodies.size())).isEqualTo(bodies);
@@ -334,12 +366,23 @@ class StompTest {
 
         ConsumerRecord<String, String> record = firstRecord(new TopicPartition("written", 1));
         assertThat(List.of(record.key(), record.value())).containsExactly("k", "größe");
-        assertThat(record.headers()).singleElement().satisfies(header -> assertThat(header.value()).asString(UTF_8).isEqualTo("a:b\nc"));
-        assertThat(firstRecord(new TopicPartition("for-kafka", 0)).headers().lastHeader("trace").value()).asString().isEqualTo("7");
-        assertThat(node.run("consume", "written", "--from=beginning", "--max=1", "--output=json").out()).contains("trace", "a:b\\nc");
+        assertThat(record.headers())
+                .singleElement()
+                .satisfies(header -> assertThat(header.value()).asString(UTF_8).isEqualTo("a:b\nc"));
+        assertThat(firstRecord(new TopicPartition("for-kafka", 0))
+                        .headers()
+                        .lastHeader("trace")
+                        .value())
+                .asString()
+                .isEqualTo("7");
+        assertThat(node.run("consume", "written", "--from=beginning", "--max=1", "--output=json")
+                        .out())
+                .contains("trace", "a:b\\nc");
         URI stream = URI.create("http://" + node.server() + "/topics/written/stream?from=beginning&format=text");
-        try (var lines = HTTP.send(HttpRequest.newBuilder(stream).build(), HttpResponse.BodyHandlers.ofLines()).body()) {
-            assertThat(lines.filter(line -> line.contains("größe")).findFirst().orElseThrow()).contains("trace", "YTpiCmM=");
+        try (var lines = HTTP.send(HttpRequest.newBuilder(stream).build(), HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            assertThat(lines.filter(line -> line.contains("größe")).findFirst().orElseThrow())
+                    .contains("trace", "YTpiCmM=");
         }
     }
 
@@ -353,14 +396,19 @@ class StompTest {
         try (var producer = new KafkaProducer<>(kafka(), new StringSerializer(), new StringSerializer())) {
             for (String name : List.of("read", "from-kafka", "amq.topic")) {
                 ProducerRecord<String, String> record = new ProducerRecord<>(name, "from.kafka", "a\0b");
-                record.headers().add("trace", "a:b".getBytes(UTF_8)).add("raw", new byte[] {-1, 0}).add("ack", new byte[] {'x'});
+                record.headers()
+                        .add("trace", "a:b".getBytes(UTF_8))
+                        .add("raw", new byte[] {-1, 0})
+                        .add("ack", new byte[] {'x'});
                 producer.send(record).get();
             }
         }
         for (StompClient reader : List.of(log, queue, topic)) {
             Received message = reader.message();
             assertThat(message.body()).isEqualTo("a\0b");
-            assertThat(message.headers()).contains(entry("trace", "a\\cb"), entry("raw-base64", "/wA=")).doesNotContainKey("ack");
+            assertThat(message.headers())
+                    .contains(entry("trace", "a\\cb"), entry("raw-base64", "/wA="))
+                    .doesNotContainKey("ack");
             assertThat(message.headers().values()).containsAnyOf("from.kafka", "/topic/from.kafka");
         }
         node.run("grpc\n".getBytes(UTF_8), "produce", "read", "--header=trace=8");
@@ -368,7 +416,8 @@ class StompTest {
         HTTP.send(
                 HttpRequest.newBuilder(URI.create("http://" + node.server() + "/topics/read"))
                         .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString("{\"records\":[{\"value\":1,\"headers\":[{\"key\":\"trace\",\"value\":\"OQ==\"}]}]}"))
+                        .POST(HttpRequest.BodyPublishers.ofString(
+                                "{\"records\":[{\"value\":1,\"headers\":[{\"key\":\"trace\",\"value\":\"OQ==\"}]}]}"))
                         .build(),
                 HttpResponse.BodyHandlers.discarding());
         assertThat(log.message().headers()).containsEntry("trace", "9");
@@ -382,7 +431,8 @@ class StompTest {
         try (var consumer = new KafkaConsumer<>(kafka(), new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
-            ConsumerRecord<String, String> first = consumer.poll(WITHIN).iterator().next();
+            ConsumerRecord<String, String> first =
+                    consumer.poll(WITHIN).iterator().next();
             consumer.close(CloseOptions.timeout(Duration.ZERO));
             return first;
         }
@@ -391,7 +441,8 @@ class StompTest {
     @Test
     void aWebSocketCarriesOneFrameInEachMessage() {
         String large = "ü".repeat(300_000);
-        try (StompSocket socket = StompSocket.open(HTTP.newWebSocketBuilder().subprotocols("v10.stomp", "v12.stomp"), uri())) {
+        try (StompSocket socket =
+                StompSocket.open(HTTP.newWebSocketBuilder().subprotocols("v10.stomp", "v12.stomp"), uri())) {
             socket.send("CONNECT\naccept-version:1.2\n");
             socket.send("\n\0" + frame("SUBSCRIBE", "", "id:s", "destination:/topic/socket", "receipt:r"));
             assertThat(socket.subprotocol()).isEqualTo("v12.stomp");
@@ -411,11 +462,12 @@ class StompTest {
 
     @Test
     void aPageOfAnotherSiteGetsNoWebSocket() {
-        assertThatThrownBy(() -> StompSocket.open(HTTP.newWebSocketBuilder().header("Origin", "http://other.example"), uri()))
+        assertThatThrownBy(() ->
+                        StompSocket.open(HTTP.newWebSocketBuilder().header("Origin", "http://other.example"), uri()))
                 .cause()
-                .isInstanceOfSatisfying(
-                        WebSocketHandshakeException.class,
-                        refused -> assertThat(refused.getResponse().statusCode()).isEqualTo(403));
+                .isInstanceOfSatisfying(WebSocketHandshakeException.class, refused -> assertThat(
+                                refused.getResponse().statusCode())
+                        .isEqualTo(403));
     }
 
     private static URI uri() {
@@ -444,7 +496,10 @@ class StompTest {
                 entry(subscribe + subscribe, "already"),
                 entry(frame("UNSUBSCRIBE", "", "id:1"), "no subscription"),
                 entry(frame("ACK", "", "id:1-2-3"), "waits for an acknowledgement"),
-                entry(frame("BEGIN", "", "transaction:t") + frame("SEND", "x".repeat(1 << 20), "destination:/topic/x", "transaction:t").repeat(9),
+                entry(
+                        frame("BEGIN", "", "transaction:t")
+                                + frame("SEND", "x".repeat(1 << 20), "destination:/topic/x", "transaction:t")
+                                        .repeat(9),
                         "transaction-size-max"));
 
         for (Map.Entry<String, String> bad : causes.entrySet()) {
@@ -464,25 +519,47 @@ class StompTest {
     void randomFramesGetReceiptsInOrderOrAnErrorThatBlamesTheClient() {
         long seed = Long.getLong("seed", System.nanoTime());
         Random random = new Random(seed);
-        List<String> commands = List.of("SEND", "SEND", "SUBSCRIBE", "UNSUBSCRIBE", "ACK", "NACK", "BEGIN", "COMMIT", "ABORT");
+        List<String> commands =
+                List.of("SEND", "SEND", "SUBSCRIBE", "UNSUBSCRIBE", "ACK", "NACK", "BEGIN", "COMMIT", "ABORT");
         List<String> headers = List.of(
-                "destination:/topic/fuzz.*", "destination:/queue/fuzz", "destination:/log/amq.topic", "destination:/queue/",
-                "id:1", "id:2", "id:", "transaction:t", "ack:client", "prefetch-count:1", "prefetch-count:-1", "requeue:maybe",
-                "reply-to:/temp-queue/r", "akkord-partition:99", "expiration:x", "content-length:0", "a:\\t", "durable:false");
+                "destination:/topic/fuzz.*",
+                "destination:/queue/fuzz",
+                "destination:/log/amq.topic",
+                "destination:/queue/",
+                "id:1",
+                "id:2",
+                "id:",
+                "transaction:t",
+                "ack:client",
+                "prefetch-count:1",
+                "prefetch-count:-1",
+                "requeue:maybe",
+                "reply-to:/temp-queue/r",
+                "akkord-partition:99",
+                "expiration:x",
+                "content-length:0",
+                "a:\\t",
+                "durable:false");
         for (int round = 0; round < 150; round++)
             try (StompClient client = StompClient.open(PORT).connect("accept-version:1." + random.nextInt(3))) {
                 client.write(frame("BEGIN", "", "transaction:t"));
                 for (int number = 0; number < 6; number++) {
                     List<String> chosen = new ArrayList<>(List.of("receipt:" + number));
-                    for (int count = random.nextInt(4); count > 0; count--) chosen.add(headers.get(random.nextInt(headers.size())));
+                    for (int count = random.nextInt(4); count > 0; count--)
+                        chosen.add(headers.get(random.nextInt(headers.size())));
                     chosen.addAll(List.of("destination:/topic/fuzz.a", "id:" + number));
-                    client.write(frame(commands.get(random.nextInt(commands.size())), "", chosen.toArray(String[]::new)));
+                    client.write(
+                            frame(commands.get(random.nextInt(commands.size())), "", chosen.toArray(String[]::new)));
                 }
                 for (int number = 0; number < 6; ) {
                     Received next = client.read();
                     if (next.command().equals("MESSAGE")) continue;
-                    assertThat(next.header("receipt-id")).as("-Dseed=%d: %s", seed, next).isEqualTo("" + number++);
-                    assertThat(next.header("code")).as("-Dseed=%d: %s", seed, next).isNotIn("INTERNAL", "UNKNOWN");
+                    assertThat(next.header("receipt-id"))
+                            .as("-Dseed=%d: %s", seed, next)
+                            .isEqualTo("" + number++);
+                    assertThat(next.header("code"))
+                            .as("-Dseed=%d: %s", seed, next)
+                            .isNotIn("INTERNAL", "UNKNOWN");
                     if (next.command().equals("ERROR")) break;
                 }
             }
@@ -490,16 +567,22 @@ class StompTest {
 
     @Test
     void closedConnectionsLeaveNoMemoryCounted() {
-        connect().subscribe("/topic/counted", "ack:client").write("SEND\ncontent-length:900000\n\nunfinished").close();
+        connect()
+                .subscribe("/topic/counted", "ack:client")
+                .write("SEND\ncontent-length:900000\n\nunfinished")
+                .close();
 
         URI metrics = URI.create("http://" + node.server() + "/metrics");
-        Eventually.holds("the door holds nothing", WITHIN, () -> HTTP.send(
-                                HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofLines())
-                        .body()
-                        .filter(line -> line.matches(
-                                "(akkord_stomp_connections|akkord_memory_held_bytes.*\"(door_\\w+|receiving)\".*) 0(\\.0)?"))
-                        .count()
-                == 4);
+        Eventually.holds(
+                "the door holds nothing",
+                WITHIN,
+                () -> HTTP.send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofLines())
+                                .body()
+                                .filter(
+                                        line -> line.matches(
+                                                "(akkord_stomp_connections|akkord_memory_held_bytes.*\"(door_\\w+|receiving)\".*) 0(\\.0)?"))
+                                .count()
+                        == 4);
     }
 
     private void assertOnlyLaterMessagesAreIn(String queue) {

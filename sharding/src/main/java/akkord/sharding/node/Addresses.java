@@ -37,8 +37,8 @@ record Addresses(int grpcPort, int kafkaPort, int clusterPort, Map<OptionalProto
     private static Map<OptionalProtocol, Integer> checkOptional(NodeSettings settings) {
         Map<OptionalProtocol, Integer> ports = new EnumMap<>(OptionalProtocol.class);
         settings.optionalPorts()
-                .forEach((protocol, port) ->
-                        ports.put(protocol, FreePort.check(settings.host(), port, protocol.flag(), protocol.setting())));
+                .forEach((protocol, port) -> ports.put(
+                        protocol, FreePort.check(settings.host(), port, protocol.flag(), protocol.setting())));
         return ports;
     }
 

@@ -28,7 +28,10 @@ final class Doors {
     static List<DoorRow> table(NodeParts node) {
         return List.of(
                 new DoorRow("the gRPC port", true, services -> HttpRoutes.prepare(services.get(), node)),
-                OptionalPorts.row(node, STOMP, services -> StompDoor.prepare(services.get(), OptionalPorts.port(node, STOMP), Version.TEXT)),
+                OptionalPorts.row(
+                        node,
+                        STOMP,
+                        services -> StompDoor.prepare(services.get(), OptionalPorts.port(node, STOMP), Version.TEXT)),
                 new DoorRow("the Kafka port", true, services -> KafkaPort.prepare(node)));
     }
 

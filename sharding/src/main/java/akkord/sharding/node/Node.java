@@ -56,9 +56,12 @@ public final class Node {
     public String readyLine(Duration sinceStart) {
         String host = HostPort.bracketed(settings.advertisedHost());
         StringBuilder optional = new StringBuilder();
-        addresses.optionalPorts().forEach((protocol, port) -> optional.append(", " + protocol.key() + " " + host + ":" + port));
+        addresses
+                .optionalPorts()
+                .forEach((protocol, port) -> optional.append(", " + protocol.key() + " " + host + ":" + port));
         return "akkord: node " + settings.nodeId() + " ready, grpc " + host + ":" + addresses.grpcPort() + ", kafka "
-                + host + ":" + addresses.kafkaPort() + ", cluster " + host + ":" + addresses.clusterPort() + optional + ", data "
+                + host + ":" + addresses.kafkaPort() + ", cluster " + host + ":" + addresses.clusterPort() + optional
+                + ", data "
                 + folders.path() + ", started in "
                 + sinceStart.toMillis() + " ms";
     }
@@ -119,6 +122,7 @@ public final class Node {
 
     /** The node's settings, with the ports actually bound. */
     NodeSettings settings() {
-        return settings.withPorts(addresses.kafkaPort(), addresses.grpcPort(), addresses.clusterPort(), addresses.optionalPorts());
+        return settings.withPorts(
+                addresses.kafkaPort(), addresses.grpcPort(), addresses.clusterPort(), addresses.optionalPorts());
     }
 }

@@ -110,7 +110,9 @@ final class PortSecurity {
         if (isExposed(listeners.ports().get(0))) {
             if (!security.grpc().authenticates()) {
                 open.add("the gRPC port (" + addresses.grpcPort() + ")");
-                addresses.optionalPorts().forEach((protocol, port) -> open.add(protocol.portName() + " (" + port + ")"));
+                addresses
+                        .optionalPorts()
+                        .forEach((protocol, port) -> open.add(protocol.portName() + " (" + port + ")"));
             }
             if (security.secret().isEmpty())
                 open.add("the cluster port (" + addresses.clusterPort() + ", which " + SECRET_FILE + " closes)");

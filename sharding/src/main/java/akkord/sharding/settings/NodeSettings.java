@@ -96,7 +96,8 @@ public record NodeSettings(
                         joining.voterCheckInterval));
     }
 
-    private NodeSettings with(int kafka, int grpc, int cluster, Map<OptionalProtocol, Integer> optional, Joining finding) {
+    private NodeSettings with(
+            int kafka, int grpc, int cluster, Map<OptionalProtocol, Integer> optional, Joining finding) {
         return new NodeSettings(
                 nodeId,
                 dataFolder,

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class DoorConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(DoorConnection.class);
-    private static final String STALLED = "it has stalled while other clients wait for memory (akkord.memory.stalled-after)";
+    private static final String STALLED =
+            "it has stalled while other clients wait for memory (akkord.memory.stalled-after)";
 
     private final Channel channel;
     private final DoorPort port;

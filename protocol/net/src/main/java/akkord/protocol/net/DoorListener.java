@@ -89,9 +89,14 @@ public final class DoorListener {
     /** Without TLS and passwords a login costs nothing, so a burst of clients is limited only by the deadline. */
     private static AuthenticationBounds loginBounds(DoorPort port) {
         AuthenticationBounds bounds = AuthenticationBounds.of(port.config());
-        if (port.security().protocol().isEncrypted() || port.security().protocol().hasSasl()) return bounds;
+        if (port.security().protocol().isEncrypted()
+                || port.security().protocol().hasSasl()) return bounds;
         return new AuthenticationBounds(
-                bounds.timeout(), Integer.MAX_VALUE, bounds.requestBytesMax(), bounds.waitingMax(), bounds.jwksTimeout());
+                bounds.timeout(),
+                Integer.MAX_VALUE,
+                bounds.requestBytesMax(),
+                bounds.waitingMax(),
+                bounds.jwksTimeout());
     }
 
     /** Opens the port for a protocol that begins with the TLS handshake, if there is TLS. Fails if the address cannot be bound. */

@@ -153,7 +153,8 @@ public final class FanOut implements AutoCloseable {
     }
 
     private void scan(Scan scan) {
-        TopicPartition partition = new TopicPartition(scan.topic(), scan.partition().partition());
+        TopicPartition partition =
+                new TopicPartition(scan.topic(), scan.partition().partition());
         context.topics()
                 .fetch(FetchRequest.newBuilder()
                         .setMaxBytes(context.settings().fetchBytes())

@@ -5,7 +5,12 @@ import java.time.Duration;
 
 /** The block {@code akkord.shared-reader}; reference.conf explains each setting. */
 record FanOutSettings(
-        long heldBytesMax, long inboxBytesMax, int fetchBytes, int scansMax, Duration checkInterval, Duration retryAfter) {
+        long heldBytesMax,
+        long inboxBytesMax,
+        int fetchBytes,
+        int scansMax,
+        Duration checkInterval,
+        Duration retryAfter) {
 
     static FanOutSettings from(Config reader) {
         return new FanOutSettings(

@@ -106,8 +106,8 @@ public final class SharedReader {
 
     TopicFollower listen(String topic, TopicFollower.Listener listener) {
         synchronized (followers) {
-            TopicFollower follower =
-                    followers.computeIfAbsent(topic, first -> new TopicFollower(context, topic, TopicFollower.Start.END));
+            TopicFollower follower = followers.computeIfAbsent(
+                    topic, first -> new TopicFollower(context, topic, TopicFollower.Start.END));
             follower.add(listener);
             return follower;
         }
@@ -130,7 +130,8 @@ public final class SharedReader {
     private FanOut acquire(Key key) {
         synchronized (byKey) {
             InUse used = byKey.computeIfAbsent(key, first -> {
-                FanOut fanOut = fanOut(key.syntax(), (topic, record) -> record.getKey().toStringUtf8());
+                FanOut fanOut =
+                        fanOut(key.syntax(), (topic, record) -> record.getKey().toStringUtf8());
                 fanOut.setTopics(Map.of(key.topic(), Map.of()));
                 return new InUse(fanOut);
             });

@@ -26,7 +26,12 @@ final class TopicAccess {
     private boolean isClosed;
 
     TopicAccess(
-            ActorSystem<?> system, DoorSecurity security, Login login, String topic, Runnable onReady, Runnable onClosed) {
+            ActorSystem<?> system,
+            DoorSecurity security,
+            Login login,
+            String topic,
+            Runnable onReady,
+            Runnable onClosed) {
         this.system = system;
         this.quotas = security.quotas();
         this.login = login;

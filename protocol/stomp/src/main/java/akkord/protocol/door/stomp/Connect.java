@@ -25,7 +25,8 @@ record Connect(Version version, Credentials credentials, String clientId, long s
             throw StompException.outOfOrder("the first frame must be CONNECT, not " + frame.command());
         Version version = Version.newestOf(frame.headers().getOrDefault("accept-version", "1.0"))
                 .orElseThrow(() -> frame.wrong("accept-version", "one or more of " + Version.ALL));
-        Matcher beats = HEART_BEAT.matcher(version == Version.V1_0 ? "0,0" : frame.headers().getOrDefault("heart-beat", "0,0"));
+        Matcher beats = HEART_BEAT.matcher(
+                version == Version.V1_0 ? "0,0" : frame.headers().getOrDefault("heart-beat", "0,0"));
         if (!beats.matches()) throw frame.wrong("heart-beat", "two numbers of milliseconds, such as 10000,10000");
         String clientId = frame.headers().getOrDefault("client-id", "");
         if (clientId.length() > CLIENT_ID_CHARS_MAX)

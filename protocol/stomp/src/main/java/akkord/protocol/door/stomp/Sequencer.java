@@ -25,7 +25,12 @@ final class Sequencer {
      * @param bytes that the step holds until it is complete
      * @param isBarrier starts when all earlier steps are complete, and completes before the next one starts
      */
-    record Step(@Nullable String receipt, boolean sendsReceipt, long bytes, boolean isBarrier, Supplier<CompletionStage<?>> work) {
+    record Step(
+            @Nullable String receipt,
+            boolean sendsReceipt,
+            long bytes,
+            boolean isBarrier,
+            Supplier<CompletionStage<?>> work) {
 
         static Step barrier(@Nullable String receipt, Supplier<CompletionStage<?>> work) {
             return new Step(receipt, true, 0, true, work);
@@ -41,7 +46,12 @@ final class Sequencer {
         void onFailure(@Nullable String receipt, Throwable failure);
     }
 
-    private record Running(@Nullable String receipt, boolean sendsReceipt, long bytes, boolean isBarrier, CompletableFuture<?> result) {}
+    private record Running(
+            @Nullable String receipt,
+            boolean sendsReceipt,
+            long bytes,
+            boolean isBarrier,
+            CompletableFuture<?> result) {}
 
     private final int runningMax;
     private final long runningBytesMax;
@@ -123,7 +133,9 @@ final class Sequencer {
                 hasFailed = true;
                 waiting.clear();
                 running.clear();
-                results.onFailure(first.receipt(), first.result().handle((none, failure) -> failure).join());
+                results.onFailure(
+                        first.receipt(),
+                        first.result().handle((none, failure) -> failure).join());
             } else if (first.sendsReceipt() && first.receipt() != null) results.onReceipt(first.receipt());
         }
     }

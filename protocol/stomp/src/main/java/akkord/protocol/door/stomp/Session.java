@@ -27,7 +27,10 @@ final class Session {
 
     Session(SubscriptionContext context, long transactionBytesMax) {
         this.context = context;
-        sender = new Sender(context.declarations(), NodeMemory.of(context.system()), context.connection().executor());
+        sender = new Sender(
+                context.declarations(),
+                NodeMemory.of(context.system()),
+                context.connection().executor());
         subscriptions = new Subscriptions(context);
         transactions = new Transactions(transactionBytesMax, context.memory());
     }
@@ -66,11 +69,19 @@ final class Session {
         if (replyTo == null || !replyTo.startsWith(Destination.TEMP_QUEUE))
             return List.of(new Step(receipt, sendsReceipt, frame.heapBytes(), false, () -> sender.send(frame, null)));
         Step send = new Step(
-                receipt, sendsReceipt, frame.heapBytes(), false, () -> sender.send(frame, subscriptions.replyQueue(replyTo)));
+                receipt,
+                sendsReceipt,
+                frame.heapBytes(),
+                false,
+                () -> sender.send(frame, subscriptions.replyQueue(replyTo)));
         if (subscriptions.replyQueue(replyTo) != null) return List.of(send);
         // An earlier frame of the same transaction may have opened the queue by then.
         Step open = new Step(
-                receipt, false, 0, true, () -> subscriptions.replyQueue(replyTo) == null ? subscriptions.openReplyQueue(replyTo) : done());
+                receipt,
+                false,
+                0,
+                true,
+                () -> subscriptions.replyQueue(replyTo) == null ? subscriptions.openReplyQueue(replyTo) : done());
         return List.of(open, send);
     }
 

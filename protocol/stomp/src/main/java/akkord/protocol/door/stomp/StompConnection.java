@@ -180,7 +180,8 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     }
 
     private CompletionStage<?> logIn(Connect terms) {
-        return services.logIn(new LoginRequest(connection.address(), connection.tls(), terms.credentials(), terms.clientId()))
+        return services.logIn(
+                        new LoginRequest(connection.address(), connection.tls(), terms.credentials(), terms.clientId()))
                 .thenAcceptAsync(client -> connected(client, terms), connection.executor());
     }
 
@@ -222,7 +223,9 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
 
     @Override
     public void onReceipt(String receipt) {
-        ByteBuf frame = new FrameEncoder(version, "RECEIPT").header("receipt-id", receipt).withoutBody(channel.alloc());
+        ByteBuf frame = new FrameEncoder(version, "RECEIPT")
+                .header("receipt-id", receipt)
+                .withoutBody(channel.alloc());
         int bytes = frame.readableBytes();
         unsentReceiptBytes += bytes;
         channel.write(frame).addListener(sent -> {
@@ -243,10 +246,12 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
         }
         String message = String.valueOf(cause.getMessage()).replaceAll("\\p{Cntrl}", " ");
         LOG.debug("ending the STOMP connection of {}: {}", connection.address(), message);
-        FrameEncoder error = new FrameEncoder(version, "ERROR").header("message", message).header("code", code.name());
+        FrameEncoder error =
+                new FrameEncoder(version, "ERROR").header("message", message).header("code", code.name());
         if (receipt != null) error.header("receipt-id", receipt);
         if (session == null) error.header("version", Version.ALL);
-        channel.write(error.header("content-type", "text/plain").withBody(channel.alloc(), ByteString.copyFromUtf8(message)));
+        channel.write(
+                error.header("content-type", "text/plain").withBody(channel.alloc(), ByteString.copyFromUtf8(message)));
         end();
     }
 

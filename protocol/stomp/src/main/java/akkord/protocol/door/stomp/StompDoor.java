@@ -21,12 +21,10 @@ public final class StompDoor implements Door {
     /** @param version of the node, for the CONNECTED frame */
     public static Door prepare(NodeServices services, DoorPort port, String version) {
         StompSettings settings = StompSettings.from(port.config().getConfig("akkord.stomp"));
-        DoorListener listener = new DoorListener(
-                port,
-                connection -> connection
-                        .channel()
-                        .pipeline()
-                        .addLast(new StompConnection(connection, services, settings, "Akkord/" + version)));
+        DoorListener listener = new DoorListener(port, connection -> connection
+                .channel()
+                .pipeline()
+                .addLast(new StompConnection(connection, services, settings, "Akkord/" + version)));
         services.addWebSocket(new WebSocketEndpoint(
                 "/stomp",
                 "STOMP over WebSocket",

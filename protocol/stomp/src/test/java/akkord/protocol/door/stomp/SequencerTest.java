@@ -39,7 +39,12 @@ class SequencerTest implements Sequencer.Results {
 
     @Test
     void theStepsInFlightAreBoundedInNumberAndBytes() {
-        add(step("a", 1, false), step("b", 1, false), step("c", 1, false), step("large", 100, false), step("d", 1, false));
+        add(
+                step("a", 1, false),
+                step("b", 1, false),
+                step("c", 1, false),
+                step("large", 100, false),
+                step("d", 1, false));
 
         assertThat(started).containsOnlyKeys("a", "b", "c");
         List.of("a", "b", "c").forEach(this::complete);
@@ -70,7 +75,8 @@ class SequencerTest implements Sequencer.Results {
     }
 
     private Step step(String name, long bytes, boolean isBarrier) {
-        return new Step(name, true, bytes, isBarrier, () -> started.computeIfAbsent(name, first -> new CompletableFuture<>()));
+        return new Step(
+                name, true, bytes, isBarrier, () -> started.computeIfAbsent(name, first -> new CompletableFuture<>()));
     }
 
     private void add(Step... steps) {

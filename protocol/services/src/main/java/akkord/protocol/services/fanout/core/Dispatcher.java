@@ -147,7 +147,8 @@ public final class Dispatcher {
         Match match = take(inbox);
         inbox.isIdle = match == null;
         if (match == null && inbox.offsets != null)
-            for (Map.Entry<TopicIdPartition, Long> own : Map.copyOf(inbox.offsets).entrySet()) {
+            for (Map.Entry<TopicIdPartition, Long> own :
+                    Map.copyOf(inbox.offsets).entrySet()) {
                 Partition partition = partitions.get(own.getKey());
                 if (partition != null) place(inbox, partition, own.getValue());
             }
@@ -266,7 +267,8 @@ public final class Dispatcher {
         if (partition.waiting.isEmpty()) return;
         List<Inbox> served = takeWaiting(partition.waiting.subMap(from, true, next, true));
         FilterTrie<Registration> theirs = new FilterTrie<>(syntax);
-        for (Inbox inbox : served) for (Registration each : inbox.registrations.values()) theirs.add(each.filter(), each);
+        for (Inbox inbox : served)
+            for (Registration each : inbox.registrations.values()) theirs.add(each.filter(), each);
         Map<Inbox, Long> fullAt = new LinkedHashMap<>();
         if (!theirs.isEmpty())
             for (FetchedRecord record : records) {
@@ -292,7 +294,10 @@ public final class Dispatcher {
         }
         inbox.setOffset(partition.id, offset);
         if (!inbox.isIdle) return;
-        partition.waiting.computeIfAbsent(offset, first -> new LinkedHashSet<>()).add(inbox);
+        partition
+                .waiting
+                .computeIfAbsent(offset, first -> new LinkedHashSet<>())
+                .add(inbox);
         scansDue.add(partition);
     }
 

@@ -25,14 +25,16 @@ public record Declarations(Client client, Queues queues) {
         String name = destination.name();
         boolean declares = destination.ifMissing() == Destination.IfMissing.DECLARE;
         return queues.find(name).thenCompose(found -> {
-            if (found.isEmpty() && declares) return queues.declare(name, QueueHeaders.applyTo(QueueOptions.DURABLE, frame));
+            if (found.isEmpty() && declares)
+                return queues.declare(name, QueueHeaders.applyTo(QueueOptions.DURABLE, frame));
             if (found.isEmpty())
                 throw new StompException(Status.Code.NOT_FOUND, "there is no queue " + StompException.quoted(name));
             QueueOptions existing = found.get().options();
             if (declares && !QueueHeaders.applyTo(existing, frame).equals(existing))
                 throw new StompException(
                         Status.Code.ALREADY_EXISTS,
-                        "the queue " + StompException.quoted(name) + " exists with other options than the headers ask for");
+                        "the queue " + StompException.quoted(name)
+                                + " exists with other options than the headers ask for");
             return completedFuture(found.get());
         });
     }
@@ -48,8 +50,9 @@ public record Declarations(Client client, Queues queues) {
         return completedFuture(CreateTopicRequest.newBuilder().setName(topic).build())
                 .thenCompose(client.service(Topics.class)::create)
                 .thenApply(CreateTopicResponse::getTopic)
-                .exceptionallyCompose(failure ->
-                        is(Status.Code.ALREADY_EXISTS, failure) ? client.topics().describe(topic) : failedFuture(failure));
+                .exceptionallyCompose(failure -> is(Status.Code.ALREADY_EXISTS, failure)
+                        ? client.topics().describe(topic)
+                        : failedFuture(failure));
     }
 
     private static boolean is(Status.Code code, Throwable failure) {

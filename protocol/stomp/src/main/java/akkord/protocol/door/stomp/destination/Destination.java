@@ -69,22 +69,25 @@ public sealed interface Destination {
         if (text.startsWith("/exchange/amq.direct/")) return routed(text, "/exchange/amq.direct/", DIRECT_TOPIC);
         if (text.startsWith(TEMP_QUEUE))
             throw StompException.invalid(TEMP_QUEUE + " is only for the header reply-to, which also subscribes to it");
-        throw StompException.invalid("unknown destination " + StompException.quoted(text)
-                + "; use /queue/NAME, /topic/KEY, /log/TOPIC, /amq/queue/NAME, /exchange/amq.topic/KEY or /exchange/amq.direct/KEY");
+        throw StompException.invalid(
+                "unknown destination " + StompException.quoted(text)
+                        + "; use /queue/NAME, /topic/KEY, /log/TOPIC, /amq/queue/NAME, /exchange/amq.topic/KEY or /exchange/amq.direct/KEY");
     }
 
     private static Routed routed(String text, String prefix, String topic) {
         String key = rest(text, prefix);
         if (key.getBytes(UTF_8).length > KEY_BYTES_MAX)
             throw StompException.invalid("a routing key has at most " + KEY_BYTES_MAX + " bytes");
-        if (topic.equals(DIRECT_TOPIC) && FilterSyntax.AMQP.levels(key).stream().anyMatch(word -> word.equals("*") || word.equals("#")))
+        if (topic.equals(DIRECT_TOPIC)
+                && FilterSyntax.AMQP.levels(key).stream().anyMatch(word -> word.equals("*") || word.equals("#")))
             throw StompException.invalid(DIRECT_TOPIC + " has no wildcards; use /topic/");
         return new Routed(prefix, topic, key);
     }
 
     /** RabbitMQ's clients write a slash in a name as %2F. */
     private static String rest(String text, String prefix) {
-        if (text.length() == prefix.length()) throw StompException.invalid("the destination " + prefix + " lacks a name");
+        if (text.length() == prefix.length())
+            throw StompException.invalid("the destination " + prefix + " lacks a name");
         return text.substring(prefix.length()).replace("%2F", "/");
     }
 }

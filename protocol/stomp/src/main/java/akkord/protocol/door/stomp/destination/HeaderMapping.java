@@ -66,7 +66,8 @@ public final class HeaderMapping {
         if (destination instanceof Destination.Routed)
             for (String delay : List.of("x-delay", MessageHeaders.DELAY, MessageHeaders.DELIVER_AT))
                 if (send.header(delay) != null)
-                    throw StompException.invalid("only a queue delays messages: leave out " + delay + ", or use /queue/");
+                    throw StompException.invalid(
+                            "only a queue delays messages: leave out " + delay + ", or use /queue/");
         MessageHeaders.problem(headers).ifPresent(problem -> {
             throw StompException.invalid(problem);
         });

@@ -40,18 +40,21 @@ final class QueueSender {
     CompletionStage<Void> send(Destination.Queue to, Frame frame, QueueMessage message) {
         if (to.ifMissing() != Destination.IfMissing.DECLARE)
             return publish(to, message)
-                    .exceptionallyCompose(failure -> to.ifMissing() == Destination.IfMissing.DISCARD && isMissing(failure)
-                            ? completedFuture(null)
-                            : failedFuture(failure));
+                    .exceptionallyCompose(
+                            failure -> to.ifMissing() == Destination.IfMissing.DISCARD && isMissing(failure)
+                                    ? completedFuture(null)
+                                    : failedFuture(failure));
         QueueOptions options = known.get(to.name());
-        if (options == null || !declaring.isDone() || !QueueHeaders.applyTo(options, frame).equals(options))
-            return declareAndPublish(to, frame, message);
+        if (options == null
+                || !declaring.isDone()
+                || !QueueHeaders.applyTo(options, frame).equals(options)) return declareAndPublish(to, frame, message);
         return publish(to, message)
                 .exceptionallyComposeAsync(
                         failure -> {
                             if (!isMissing(failure)) return failedFuture(failure);
                             known.remove(to.name());
-                            // A temporary queue has gone with its consumer. A durable one in its place would stay forever.
+                            // A temporary queue has gone with its consumer. A durable one in its place would stay
+                            // forever.
                             return options.kind() == QueueOptions.Kind.DURABLE
                                     ? declareAndPublish(to, frame, message)
                                     : completedFuture(null);

@@ -44,7 +44,8 @@ public final class Sender {
     public CompletionStage<?> send(Frame frame, @Nullable String replyTo) {
         Destination destination = Destination.parse(frame.required("destination"));
         List<RecordHeader> headers = HeaderMapping.toRecord(frame, destination, replyTo);
-        String keyText = destination instanceof Destination.Routed routed ? routed.key() : frame.header(HeaderMapping.KEY);
+        String keyText =
+                destination instanceof Destination.Routed routed ? routed.key() : frame.header(HeaderMapping.KEY);
         ByteString key = keyText == null ? null : ByteString.copyFromUtf8(keyText);
         if (destination instanceof Destination.Queue queue)
             return queues.send(queue, frame, new QueueMessage(key, frame.body(), headers));

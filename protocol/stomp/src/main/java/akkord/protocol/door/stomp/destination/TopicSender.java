@@ -127,7 +127,8 @@ final class TopicSender {
         return declarations
                 .topic(to)
                 .thenAcceptAsync(
-                        topic -> partitions.put(to.topic(), ThreadLocalRandom.current().nextInt(topic.getPartitionsCount())),
+                        topic -> partitions.put(
+                                to.topic(), ThreadLocalRandom.current().nextInt(topic.getPartitionsCount())),
                         eventLoop)
                 .toCompletableFuture();
     }

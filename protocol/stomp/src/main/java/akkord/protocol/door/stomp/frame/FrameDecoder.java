@@ -53,7 +53,8 @@ public final class FrameDecoder {
         int length = bytes.readableBytes();
         if (end + length > buffer.length) {
             int needed = bufferedBytes() + length;
-            int capacity = Math.max(needed, (int) Math.min(2L * bufferedBytes(), Math.max(expectedBytes(), SMALL_FRAME_BYTES)));
+            int capacity = Math.max(
+                    needed, (int) Math.min(2L * bufferedBytes(), Math.max(expectedBytes(), SMALL_FRAME_BYTES)));
             byte[] larger = capacity <= buffer.length ? buffer : new byte[capacity];
             System.arraycopy(buffer, start, larger, 0, bufferedBytes());
             buffer = larger;
@@ -93,8 +94,8 @@ public final class FrameDecoder {
             releaseSpareBytes();
             return null;
         }
-        Frame frame =
-                new Frame(command, headers, ByteString.copyFrom(buffer, start + bodyStart, bodyEnd - bodyStart), bodyEnd + 1);
+        Frame frame = new Frame(
+                command, headers, ByteString.copyFrom(buffer, start + bodyStart, bodyEnd - bodyStart), bodyEnd + 1);
         start += bodyEnd + 1;
         scanned = 0;
         lineStart = 0;
@@ -150,7 +151,8 @@ public final class FrameDecoder {
         int from = start + lineStart;
         int length = scanned - 1 - lineStart;
         lineStart = scanned;
-        if (length > 0 && buffer[from + length - 1] == '\r' && (hasCarriageReturns || version == Version.V1_2)) length--;
+        if (length > 0 && buffer[from + length - 1] == '\r' && (hasCarriageReturns || version == Version.V1_2))
+            length--;
         if (length == 0) {
             beginBody();
             return false;

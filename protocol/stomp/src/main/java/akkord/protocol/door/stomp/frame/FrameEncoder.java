@@ -18,7 +18,10 @@ public final class FrameEncoder {
 
     /** Neither name nor value may contain NUL. */
     public FrameEncoder header(String name, String value) {
-        head.append(version.escapeName(name)).append(':').append(version.escapeValue(value)).append('\n');
+        head.append(version.escapeName(name))
+                .append(':')
+                .append(version.escapeValue(value))
+                .append('\n');
         return this;
     }
 

@@ -101,10 +101,8 @@ final class DurableFeed implements Feed {
                         .queue(group.name(), List.of(topic.getName()), Optional.of(TopicCalls.LATEST), prefetch))
                 .via(leave.<QueueEvent>flow())
                 .runWith(
-                        Sink.foreachAsync(
-                                1,
-                                event -> completedFuture(event)
-                                        .thenComposeAsync(same -> onEvent(event, listener), connection.executor())),
+                        Sink.foreachAsync(1, event -> completedFuture(event)
+                                .thenComposeAsync(same -> onEvent(event, listener), connection.executor())),
                         system)
                 .whenCompleteAsync(
                         (done, broken) -> {
@@ -124,7 +122,8 @@ final class DurableFeed implements Feed {
     }
 
     private void onDelivered(QueueEvent.Delivery delivery, Listener listener) {
-        Position position = new Position(delivery.partition().partition(), delivery.record().getOffset());
+        Position position =
+                new Position(delivery.partition().partition(), delivery.record().getOffset());
         if (!keys.matchesAny(delivery.record().getKey().toStringUtf8())) {
             settle(List.of(position), Outcome.ACK);
             return;
@@ -136,7 +135,8 @@ final class DurableFeed implements Feed {
         if (waitingBytes > WAITING_BYTES_MAX) hasRoom = new CompletableFuture<>();
         long period = Math.max(1, delivery.lockTimeout().toMillis() / 3);
         if (renewal == null)
-            renewal = connection.channel().eventLoop().scheduleWithFixedDelay(this::renew, period, period, MILLISECONDS);
+            renewal =
+                    connection.channel().eventLoop().scheduleWithFixedDelay(this::renew, period, period, MILLISECONDS);
         listener.onAvailable();
     }
 
@@ -211,7 +211,8 @@ final class DurableFeed implements Feed {
     private StompException unavailable(String why) {
         return new StompException(
                 Status.Code.UNAVAILABLE,
-                "the durable subscription " + StompException.quoted(group.name()) + " has ended; subscribe again: " + why);
+                "the durable subscription " + StompException.quoted(group.name()) + " has ended; subscribe again: "
+                        + why);
     }
 
     @Override

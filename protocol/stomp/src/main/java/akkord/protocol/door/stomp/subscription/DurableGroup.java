@@ -55,12 +55,15 @@ final class DurableGroup {
         completedFuture(DescribeGroupRequest.newBuilder().setName(name).build())
                 .thenCompose(groups::describe)
                 .whenComplete((group, failure) -> {
-                    if (failure != null && !CallFailure.of(failure).isRecoverable()) started.completeExceptionally(failure);
-                    else if (failure == null && group.getOffsetsCount() >= topic.getPartitionsCount()) started.complete(null);
+                    if (failure != null && !CallFailure.of(failure).isRecoverable())
+                        started.completeExceptionally(failure);
+                    else if (failure == null && group.getOffsetsCount() >= topic.getPartitionsCount())
+                        started.complete(null);
                     else if (System.nanoTime() - deadlineNanos > 0)
-                        started.completeExceptionally(new StompException(
-                                Status.Code.UNAVAILABLE,
-                                "the durable subscription has not started in time (akkord.stomp.durable-timeout); try again"));
+                        started.completeExceptionally(
+                                new StompException(
+                                        Status.Code.UNAVAILABLE,
+                                        "the durable subscription has not started in time (akkord.stomp.durable-timeout); try again"));
                     else afterPause.execute(() -> pollOffsets(topic, started, deadlineNanos));
                 });
     }
@@ -75,8 +78,8 @@ final class DurableGroup {
                 .thenCompose(groups::delete)
                 .<Void>thenApply(deleted -> null)
                 .exceptionallyCompose(failure -> {
-                    if (!CallFailure.of(failure).reason().equals("NON_EMPTY_GROUP") || System.nanoTime() - deadlineNanos > 0)
-                        return failedFuture(failure);
+                    if (!CallFailure.of(failure).reason().equals("NON_EMPTY_GROUP")
+                            || System.nanoTime() - deadlineNanos > 0) return failedFuture(failure);
                     return completedFuture(deadlineNanos).thenComposeAsync(this::delete, afterPause);
                 });
     }

@@ -24,7 +24,8 @@ record Message(
         List<RecordHeader> headers,
         ByteString body) {
 
-    static Message of(Destination.InTopic from, int partition, FetchedRecord record, boolean redelivered, int failures) {
+    static Message of(
+            Destination.InTopic from, int partition, FetchedRecord record, boolean redelivered, int failures) {
         ByteString key = record.hasKey() ? record.getKey() : null;
         String destination = from instanceof Destination.Routed routed ? routed.prefix() : "/log/" + from.topic();
         if (from instanceof Destination.Routed && key != null && HeaderMapping.isText(key)) {

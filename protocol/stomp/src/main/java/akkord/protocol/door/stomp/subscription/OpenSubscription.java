@@ -98,7 +98,9 @@ final class OpenSubscription {
         write.addListener(sent -> {
             if (sent.isSuccess() && !isClosed)
                 feed.settle(positions, Outcome.ACK).whenComplete((settled, failure) -> {
-                    if (failure != null) context.connection().executor().execute(() -> context.onFailure().accept(failure));
+                    if (failure != null)
+                        context.connection().executor().execute(() -> context.onFailure()
+                                .accept(failure));
                 });
             passedOn.complete(null);
         });
@@ -137,7 +139,8 @@ final class OpenSubscription {
     CompletionStage<?> finish() {
         isDelivering = false;
         context.connection().channel().flush();
-        return autoAcknowledged.thenComposeAsync(sent -> close(), context.connection().executor());
+        return autoAcknowledged.thenComposeAsync(
+                sent -> close(), context.connection().executor());
     }
 
     CompletionStage<?> close() {

@@ -44,8 +44,8 @@ final class QueueFeed implements Feed {
 
     @Override
     public CompletionStage<?> start(Listener listener) {
-        return queue.thenCompose(
-                        found -> queues.consume(found.name(), ConsumeOptions.prefetch(prefetch), new Deliveries(listener)))
+        return queue.thenCompose(found ->
+                        queues.consume(found.name(), ConsumeOptions.prefetch(prefetch), new Deliveries(listener)))
                 .thenAcceptAsync(
                         started -> {
                             consumer = started;

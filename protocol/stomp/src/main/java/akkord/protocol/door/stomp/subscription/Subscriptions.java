@@ -68,7 +68,8 @@ public final class Subscriptions {
         Destination destination = Destination.parse(text);
         String id = context.version() == Version.V1_0 ? frame.header("id") : frame.required("id");
         if (frame.header("selector") != null)
-            throw new StompException(Status.Code.UNIMPLEMENTED, "subscriptions have no selectors; use a pattern of /topic/");
+            throw new StompException(
+                    Status.Code.UNIMPLEMENTED, "subscriptions have no selectors; use a pattern of /topic/");
         AckMode ackMode = AckMode.of(frame);
         int asked = (int) frame.number("prefetch-count", Integer.MAX_VALUE, 0);
         int prefetchMax = context.settings().prefetchMax();
@@ -83,7 +84,8 @@ public final class Subscriptions {
         DurableGroup group = group(frame, text);
         // Without prefetch-count, the group's default applies.
         return start(
-                admit(id, text, ackMode, prefetch, group), new DurableFeed(context, topic, group, asked == 0 ? 0 : prefetch));
+                admit(id, text, ackMode, prefetch, group),
+                new DurableFeed(context, topic, group, asked == 0 ? 0 : prefetch));
     }
 
     private static boolean isDurable(Frame frame) {
@@ -99,11 +101,14 @@ public final class Subscriptions {
             @Nullable String id, String destination, AckMode ackMode, int prefetch, @Nullable DurableGroup group) {
         String name = Objects.requireNonNullElse(id, destination);
         if (byName.containsKey(name))
-            throw new StompException(Status.Code.ALREADY_EXISTS, "the connection has the subscription " + quoted(name) + " already");
+            throw new StompException(
+                    Status.Code.ALREADY_EXISTS, "the connection has the subscription " + quoted(name) + " already");
         if (byName.size() >= context.settings().subscriptionsMax())
             throw StompException.tooLarge(
                     "the connection has " + byName.size() + " subscriptions (akkord.stomp.subscriptions-max)");
-        long bytes = (group == null ? SUBSCRIPTION_BYTES : DURABLE_BYTES) + 2L * name.length() + DESTINATION_CHAR_BYTES * destination.length();
+        long bytes = (group == null ? SUBSCRIPTION_BYTES : DURABLE_BYTES)
+                + 2L * name.length()
+                + DESTINATION_CHAR_BYTES * destination.length();
         context.memory().reserve(bytes);
         return new OpenSubscription.Terms(++lastNumber, id, destination, ackMode, prefetch, bytes, group);
     }
@@ -144,7 +149,8 @@ public final class Subscriptions {
         CompletionStage<QueueInfo> queue = queues.declare("", REPLY_QUEUE);
         return start(terms, new QueueFeed(queues, queue, tempQueue, prefetch, eventLoop))
                 .thenCompose(started -> queue)
-                .thenAcceptAsync(declared -> replyQueues.put(tempQueue, Destination.REPLY_QUEUE + declared.name()), eventLoop);
+                .thenAcceptAsync(
+                        declared -> replyQueues.put(tempQueue, Destination.REPLY_QUEUE + declared.name()), eventLoop);
     }
 
     /** With {@code durable:true} it also deletes a durable subscription, which need not be active if the frame has its destination. */
@@ -198,7 +204,8 @@ public final class Subscriptions {
         if (subscription == null || delivery == null || !subscription.holds(delivery))
             throw new StompException(
                     Status.Code.NOT_FOUND,
-                    "no message " + quoted(id) + " waits for an acknowledgement on this connection: it is unknown or settled,"
+                    "no message " + quoted(id)
+                            + " waits for an acknowledgement on this connection: it is unknown or settled,"
                             + " or its subscription has ended or has ack:auto");
         if (frame.command() == Command.ACK) return new Held(subscription, delivery, Outcome.ACK);
         return new Held(subscription, delivery, frame.flag("requeue", true) ? Outcome.REQUEUE : Outcome.REJECT);

@@ -50,8 +50,9 @@ final class TopicFeed implements Feed {
     @Override
     public CompletionStage<?> start(Listener started) {
         listener = started;
-        CompletionStage<?> exists =
-                destination instanceof Destination.Log ? context.declarations().topic(destination) : completedFuture(null);
+        CompletionStage<?> exists = destination instanceof Destination.Log
+                ? context.declarations().topic(destination)
+                : completedFuture(null);
         return exists.thenCompose(found -> context.reader()
                         .subscribe(
                                 client.login(),
@@ -72,7 +73,12 @@ final class TopicFeed implements Feed {
         if (!requeued.isEmpty()) return pollRequeued();
         Match match = Objects.requireNonNull(subscriber).poll();
         if (match == null) return null;
-        return Message.of(destination, match.record().partition().partition(), match.record().record(), false, 0);
+        return Message.of(
+                destination,
+                match.record().partition().partition(),
+                match.record().record(),
+                false,
+                0);
     }
 
     private @Nullable Message pollRequeued() {

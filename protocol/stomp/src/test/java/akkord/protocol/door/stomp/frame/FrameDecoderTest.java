@@ -49,7 +49,8 @@ class FrameDecoderTest {
 
     @Test
     void theFirstOfRepeatedHeadersCountsAndSpacesStay() {
-        assertThat(only(Version.V1_2, "\n\r\nSEND\r\na: 1 \r\na:2\r\nb:\r\n\r\nx\0\n").headers())
+        assertThat(only(Version.V1_2, "\n\r\nSEND\r\na: 1 \r\na:2\r\nb:\r\n\r\nx\0\n")
+                        .headers())
                 .containsExactly(entry("a", " 1 "), entry("b", ""));
     }
 
@@ -61,7 +62,9 @@ class FrameDecoderTest {
 
     @Test
     void aFrameAboveALimitIsRefusedBeforeItEnds() {
-        assertThat(only(Version.V1_2, "SEND\n\n" + "x".repeat(9000) + "\0").body().size())
+        assertThat(only(Version.V1_2, "SEND\n\n" + "x".repeat(9000) + "\0")
+                        .body()
+                        .size())
                 .isEqualTo(9000);
         assertRefused(Version.V1_2, "SEND\n\n" + "x".repeat(9001), "body-size-max");
         assertRefused(Version.V1_2, "SEND\ncontent-length:9001\n\n", "body-size-max");
@@ -99,7 +102,9 @@ class FrameDecoderTest {
             List<Frame> sent = new ArrayList<>();
             byte[] bytes = randomFrames(sent);
 
-            assertThat(decode(bytes, 1 + random.nextInt(200))).as("-Dseed=%d", seed).isEqualTo(sent);
+            assertThat(decode(bytes, 1 + random.nextInt(200)))
+                    .as("-Dseed=%d", seed)
+                    .isEqualTo(sent);
         }
     }
 
@@ -114,7 +119,9 @@ class FrameDecoderTest {
                         (byte) (random.nextBoolean() ? random.nextInt(256) : "\0\n\r:\\9".charAt(random.nextInt(6)));
 
             List<Object> whole = decode(bytes, Integer.MAX_VALUE);
-            assertThat(decode(bytes, 1 + random.nextInt(50))).as("-Dseed=%d", seed).isEqualTo(whole);
+            assertThat(decode(bytes, 1 + random.nextInt(50)))
+                    .as("-Dseed=%d", seed)
+                    .isEqualTo(whole);
             if (whole.stream().anyMatch(String.class::isInstance)) refused++;
         }
         assertThat(refused).as("-Dseed=%d", seed).isBetween(ROUNDS / 10, ROUNDS - 1);
