@@ -33,6 +33,9 @@ class LayeringTest {
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
         "akkord.actors.share.core..",
+        "akkord.actors.queue.core..",
+        "akkord.protocol.queue.consumer..",
+        "akkord.protocol.offsets..",
         "akkord.actors.transaction.core..",
         "akkord.actors.balance..",
         "akkord.actors.controller",
@@ -183,6 +186,7 @@ class LayeringTest {
                         .and(JavaClass.Predicates.resideOutsideOfPackages(
                                 "..services.node",
                                 "..services.client",
+                                "..services.queue",
                                 "..services.access",
                                 "..services.rights",
                                 "..services.common")))

@@ -1,5 +1,5 @@
 /**
- * Work queues: their names, options and headers, and the messages of a durable queue's keeper. May use {@code domain}, {@code codec},
+ * Work queues: their names, options and headers. May use {@code domain}, {@code codec},
  * {@code config} and {@code metadata}.
  */
 @NullMarked

@@ -174,6 +174,7 @@ final class NodeStart {
             FeaturePlane features,
             ControlPlane control,
             GroupPlane groups,
+            QueuePlane queues,
             TransactionPlane transactions) {}
 
     private Node start() {
@@ -248,12 +249,14 @@ final class NodeStart {
                 self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
         CatchUp catchUp = new CatchUp(settings.nodeId());
+        QueuePlane queues = new QueuePlane(actors, effective, cache);
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
             // An image that does not list this process yet holds decisions about the node's previous process.
             if (ControlPlane.isShown(image, process)) {
                 partitions.imageChanged(image);
                 catchUp.imageChanged(image);
+                queues.imageChanged(image);
             }
             replicas.imageChanged();
             membership.imageChanged(image);
@@ -286,6 +289,7 @@ final class NodeStart {
                 features,
                 control,
                 groups,
+                queues,
                 transactions);
     }
 
@@ -305,6 +309,7 @@ final class NodeStart {
         rows.addAll(moreDoors);
         Doors doors = new Doors(planes.actors(), context, rows, BESIDE);
         planes.groups().deadLetters(doors.services().thenApply(NodeServices::deadLetters));
+        planes.queues().connect(planes.control().link(), doors.services());
         return doors;
     }
 
@@ -329,6 +334,7 @@ final class NodeStart {
                 control.link(),
                 planes.groups().access(),
                 planes.groups().shares(),
+                planes.queues().access(),
                 planes.transactions().access(),
                 planes.events(),
                 live,

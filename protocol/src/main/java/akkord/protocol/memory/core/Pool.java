@@ -18,6 +18,8 @@ public enum Pool {
     HTTP2_BUFFERS(Area.HEAP, 8),
     /** Messages and bodies that are arriving, or wait to be decoded. */
     RECEIVING(Area.HEAP, 6),
+    /** Messages of durable queues that are being read, or wait for their consumer's socket. */
+    QUEUE_MESSAGES(Area.HEAP, 4),
     /** Decoded requests, fetched records, query results and unsent responses. */
     IN_FLIGHT(Area.HEAP, 16),
     /** Records that were read ahead for HTTP's streams, sockets and consumers. */

@@ -21,7 +21,13 @@ public record Login(Caller caller, String clientId, BooleanSupplier holds, HashC
         return new Login(caller, clientId, () -> true, NO_SECRET);
     }
 
-    void verify() {
+    /** Whether the login has no password or token, and so cannot expire. */
+    public boolean isPermanent() {
+        return fingerprint.equals(NO_SECRET);
+    }
+
+    /** Throws UNAUTHENTICATED if the credentials no longer hold. */
+    public void verify() {
         if (!holds.getAsBoolean())
             throw Status.UNAUTHENTICATED
                     .withDescription(

@@ -1,5 +1,6 @@
 package akkord.protocol.services.node;
 
+import akkord.protocol.queue.keeper.KeeperAccess;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.balance.BalanceAccess;
 import akkord.protocol.config.BrokerSettings;
@@ -33,6 +34,7 @@ public record DoorContext(
         ControllerAccess controller,
         GroupAccess groups,
         ShareAccess shares,
+        KeeperAccess queues,
         TransactionAccess transactions,
         ClusterEvents events,
         LiveSettings settings,
@@ -42,7 +44,7 @@ public record DoorContext(
         DoorSecurity security,
         Supplier<Set<Integer>> journalVoters) {
 
-    /** For a node without a balancer, TLS, credentials, ACLs and quotas. */
+    /** For a node without queues, a balancer, TLS, credentials, ACLs and quotas. */
     public DoorContext(
             int nodeId,
             LocalPartitions partitions,
@@ -62,6 +64,7 @@ public record DoorContext(
                 controller,
                 groups,
                 shares,
+                KeeperAccess.NONE,
                 transactions,
                 events,
                 settings,

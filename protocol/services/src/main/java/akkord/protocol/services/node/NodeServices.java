@@ -1,5 +1,11 @@
 package akkord.protocol.services.node;
 
+import java.util.function.Supplier;
+import com.google.common.base.Suppliers;
+import akkord.protocol.services.queue.guard.GuardedQueues;
+import akkord.protocol.services.queue.durable.DurableSettings;
+import akkord.protocol.services.queue.durable.DurableContext;
+import akkord.protocol.services.queue.durable.DurableQueues;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -99,6 +105,7 @@ public final class NodeServices {
     private final HealthService health;
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
+    private final Supplier<DurableQueues> durableQueues;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
     public NodeServices(ActorSystem<?> system, DoorContext context) {
@@ -134,11 +141,12 @@ public final class NodeServices {
         all.add(new Service<>(
                 Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
-        guarded = new GuardedServices(all, MethodRights.rows(), guards(system, context, settings));
+        durableQueues = Suppliers.memoize(
+                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
+        GuardContext guards = guards(system, context, settings);
+        guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients = new Clients(system, services -> {
-            throw new UnsupportedOperationException("durable queues are not wired yet");
-        });
+        clients = new Clients(system, client -> new GuardedQueues(durableQueues().open(), client.login(), guards));
     }
 
     /**
@@ -189,6 +197,35 @@ public final class NodeServices {
     /** Writes dead letters with the same fetch and produce services that clients use. Works while the doors are closed. */
     public DeadLetters deadLetters() {
         return deadLetters;
+    }
+
+    /** Checks no rights. Built at the first call, so that a node without queues loads none of their classes. */
+    public DurableQueues durableQueues() {
+        return durableQueues.get();
+    }
+
+    private static DurableContext queues(
+            ActorSystem<?> system,
+            DoorContext context,
+            ServiceSettings settings,
+            TopicCreation creation,
+            Fetch fetch,
+            ProduceCall produce) {
+        return new DurableContext(
+                context.nodeId(),
+                context.metadata(),
+                context.controller(),
+                context.leaders(),
+                context.queues(),
+                creation,
+                fetch,
+                produce::produceNumbered,
+                NodeMemory.of(system),
+                system.executionContext(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
+                DurableSettings.from(
+                        system.settings().config().getConfig("akkord.queue"),
+                        settings.fetch().batchDecompressedBytesMax()));
     }
 
     private static GuardContext guards(ActorSystem<?> system, DoorContext context, ServiceSettings settings) {

@@ -86,6 +86,11 @@ public final class ProduceCall {
         return start(request, begin(), this::appendSingle).thenCompose(answer -> answer);
     }
 
+    /** As {@link #produce}, but always numbered, so that the request is also retried if this node loses the leadership. */
+    public CompletionStage<ProduceResponse> produceNumbered(ProduceRequest request) {
+        return start(request, begin(), this::appendShared).thenCompose(answer -> answer);
+    }
+
     /** How a call writes a request with acks=all outside of transactions. See {@link StreamProducer#append}. */
     private interface Appender {
         CompletableFuture<AppendResult> append(
@@ -101,7 +106,14 @@ public final class ProduceCall {
             ByteBuffer batches,
             long deadlineMillis,
             Supplier<CompletableFuture<AppendResult>> attempt) {
-        if (led.elsewhere(to) == null) return attempt.get();
+        return led.elsewhere(to) == null ? attempt.get() : appendShared(to, batches, deadlineMillis, attempt);
+    }
+
+    private CompletableFuture<AppendResult> appendShared(
+            TopicPartition to,
+            ByteBuffer batches,
+            long deadlineMillis,
+            Supplier<CompletableFuture<AppendResult>> attempt) {
         return shared.get()
                 .thenCompose(producer -> appender(producer).append(to, batches, deadlineMillis, attempt))
                 .toCompletableFuture();

@@ -1,5 +1,6 @@
 package akkord.protocol.services.rights;
 
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.grpc.v1.AcknowledgedRange;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -45,6 +46,8 @@ final class RequestChecks {
 
     static void createTopic(Rights rights, CreateTopicRequest request) {
         onTopicOrCluster(rights, Operation.CREATE, request.getName());
+        QueueConfig.deadLetterTopic(request.getConfigMap())
+                .ifPresent(topic -> rights.require(Operation.WRITE, Resource.topic(topic)));
     }
 
     static void deleteTopic(Rights rights, DeleteTopicRequest request) {

@@ -55,7 +55,12 @@ public final class TopicCreation {
 
     /** Creates a topic of the default size, or returns one created concurrently, which may have other settings. */
     public CompletionStage<TopicImage> orExisting(String name, Map<String, String> config) {
-        return create(new NewTopic(name, -1, -1, List.of(), config, false), false)
+        return orExisting(name, -1, config);
+    }
+
+    /** @param partitions -1 for the default */
+    public CompletionStage<TopicImage> orExisting(String name, int partitions, Map<String, String> config) {
+        return create(new NewTopic(name, partitions, -1, List.of(), config, false), false)
                 .thenCompose(result -> {
                     Refusal why = result.why();
                     if (why != null && why.code() != ErrorCode.TOPIC_ALREADY_EXISTS) throw new RefusedException(why);

@@ -1,5 +1,7 @@
 package akkord.protocol.door.kafka.rights;
 
+import java.util.Map;
+import akkord.protocol.queue.QueueConfig;
 import static akkord.protocol.door.kafka.rights.Inspection.TOPIC_DENIED;
 import static akkord.protocol.door.kafka.rights.Inspection.take;
 import static akkord.protocol.door.kafka.rights.Inspection.with;
@@ -34,7 +36,7 @@ final class TopicGuards {
     private TopicGuards() {}
 
     static void create(Inspection inspection, Operation needed, CreateTopicsRequestData request) {
-        var denied = inspection.takeTopics(needed, request.topics(), CreatableTopic::name);
+        var denied = take(request.topics(), topic -> creationRefusal(inspection, needed, topic));
         inspection.amend(CreateTopicsResponseData.class, response -> {
             for (var topic : denied)
                 response.topics()
@@ -43,6 +45,17 @@ final class TopicGuards {
                                 .setErrorCode(topic.code())
                                 .setErrorMessage(topic.message()));
         });
+    }
+
+    /** A queue with a dead-letter queue also needs the right to write there. */
+    private static @Nullable Refusal creationRefusal(Inspection inspection, Operation needed, CreatableTopic topic) {
+        Refusal why = inspection.refusal(needed, Resource.topic(topic.name()));
+        for (var setting : topic.configs())
+            if (why == null && setting.name().equals(QueueConfig.KEY) && setting.value() != null)
+                why = QueueConfig.deadLetterTopic(Map.of(QueueConfig.KEY, setting.value()))
+                        .map(target -> inspection.refusal(Operation.WRITE, Resource.topic(target)))
+                        .orElse(null);
+        return why;
     }
 
     /** Hides details that the caller may not see: a new topic's settings, and the topic that a name collides with. */

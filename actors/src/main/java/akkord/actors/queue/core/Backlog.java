@@ -1,0 +1,310 @@
+package akkord.actors.queue.core;
+
+import akkord.actors.queue.core.QueueSnapshot.StoredBacklog;
+import akkord.protocol.offsets.OffsetNumbers;
+import akkord.protocol.offsets.OffsetSet;
+import akkord.protocol.offsets.Schedule;
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.MessageTerms;
+import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.DeathReason;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The unfinished messages of a queue. Each is ready, delayed, a dead letter that waits to be copied, or else held by a consumer.
+ *
+ * <pre>
+ * arrive -> delayed -> ready -> held -> finished
+ *              ^---------^-------+
+ * ready, delayed, held -> dead letter -> finished
+ * </pre>
+ */
+final class Backlog {
+
+    private static final int MARK_MAX = 1 << 30;
+    private static final int PRUNE_FROM = 1_024;
+
+    private final OffsetSet open;
+
+    /** By priority, highest first. */
+    private final NavigableMap<Integer, OffsetSet> ready = new TreeMap<>(Comparator.reverseOrder());
+
+    private final OffsetSet delayed;
+
+    /** Held messages that have expired, and die if they return. */
+    private final OffsetSet expired;
+
+    private final Map<DeathReason, OffsetSet> letters = new EnumMap<>(DeathReason.class);
+    private final OffsetNumbers priorities;
+
+    /** See {@link akkord.protocol.queue.keeper.Offer#mark}. */
+    private final OffsetNumbers marks;
+
+    private final Schedule dueTimes;
+
+    /** May have timers of finished messages, which are pruned when their number has doubled. */
+    private final Schedule expiryTimes;
+
+    private long pruneAt = PRUNE_FROM;
+    private long dead;
+
+    Backlog() {
+        this(new StoredBacklog(
+                new byte[0], Map.of(), new byte[0], new byte[0], Map.of(), List.of(), List.of(), List.of(), List.of(), 0));
+    }
+
+    Backlog(StoredBacklog stored) {
+        open = OffsetSet.fromBytes(stored.open());
+        stored.ready().forEach((priority, bytes) -> ready.put(priority, OffsetSet.fromBytes(bytes)));
+        delayed = OffsetSet.fromBytes(stored.delayed());
+        expired = OffsetSet.fromBytes(stored.expired());
+        stored.letters().forEach((reason, bytes) -> letters.put(reason, OffsetSet.fromBytes(bytes)));
+        priorities = OffsetNumbers.fromBytes(stored.priorities());
+        marks = OffsetNumbers.fromBytes(stored.marks());
+        dueTimes = Schedule.fromBytes(stored.dueTimes());
+        expiryTimes = Schedule.fromBytes(stored.expiryTimes());
+        dead = stored.dead();
+    }
+
+    StoredBacklog stored() {
+        return new StoredBacklog(
+                open.toBytes(),
+                toBytes(ready),
+                delayed.toBytes(),
+                expired.toBytes(),
+                toBytes(letters),
+                priorities.toBytes(),
+                marks.toBytes(),
+                dueTimes.toBytes(),
+                expiryTimes.toBytes(),
+                dead);
+    }
+
+    void arrive(Arrival arrival) {
+        Span span = arrival.span();
+        open.add(span);
+        if (arrival.priority() > 0) Span.forEach(List.of(span), offset -> priorities.set(offset, arrival.priority()));
+        if (arrival.dueMillis() > 0) delay(span, arrival.dueMillis());
+        else lane(arrival.priority()).add(span);
+        if (arrival.expiresMillis() == MessageTerms.NEVER) return;
+        expiryTimes.add(arrival.expiresMillis(), span);
+        if (expiryTimes.size() < pruneAt) return;
+        expiryTimes.narrow(timer -> hasOpen(timer) ? timer : new Span(timer.first(), 0));
+        pruneAt = 2 * expiryTimes.size() + PRUNE_FROM;
+    }
+
+    /** A ready message becomes held. */
+    void take(long offset) {
+        if (!lane(priorities.get(offset)).remove(offset)) throw new IllegalStateException(offset + " is not ready");
+    }
+
+    /** A held message returns as if it had not been delivered. */
+    void putBack(long offset, Policy policy) {
+        if (expired.remove(offset)) kill(offset, DeathReason.EXPIRED, policy);
+        else lane(priorities.get(offset)).add(offset);
+    }
+
+    /** A held message returns, and the delivery is not counted. */
+    void release(long offset, Policy policy) {
+        marks.set(offset, Math.max(1, marks.get(offset)));
+        putBack(offset, policy);
+    }
+
+    /** The delivery of a held message has failed. */
+    void fail(long offset, Policy policy) {
+        int failures = Math.max(1, marks.get(offset));
+        marks.set(offset, Math.min(MARK_MAX, failures + 1));
+        long pauseMillis = policy.pauseMillis(failures);
+        if (policy.givesUpAfter(failures)) kill(offset, DeathReason.DELIVERY_LIMIT, policy);
+        else if (pauseMillis == 0 || expired.contains(offset)) putBack(offset, policy);
+        else delay(new Span(offset, 1), policy.nowMillis() + pauseMillis);
+    }
+
+    /** A message that is neither ready nor delayed becomes a dead letter. */
+    void kill(long offset, DeathReason reason, Policy policy) {
+        dead++;
+        if (policy.keepsLetters())
+            letters.computeIfAbsent(reason, first -> new OffsetSet()).add(offset);
+        else finish(offset);
+    }
+
+    /** Removes a message that is neither ready nor delayed. */
+    void finish(long offset) {
+        open.remove(offset);
+        expired.remove(offset);
+        priorities.set(offset, 0);
+        marks.set(offset, 0);
+        if (open.isEmpty()) clearTimers();
+    }
+
+    void letterCopied(long offset) {
+        for (OffsetSet ofReason : letters.values()) if (ofReason.remove(offset)) finish(offset);
+    }
+
+    void fireTimers(Policy policy) {
+        dueTimes.fire(policy.nowMillis(), span -> Span.forEach(List.of(span), offset -> {
+            if (delayed.remove(offset)) lane(priorities.get(offset)).add(offset);
+        }));
+        OffsetSet overdue = new OffsetSet();
+        expiryTimes.fire(policy.nowMillis(), overdue::add);
+        overdue.forEach(offset -> {
+            if (!open.contains(offset)) return;
+            if (delayed.remove(offset) || lane(priorities.get(offset)).remove(offset))
+                kill(offset, DeathReason.EXPIRED, policy);
+            else expired.add(offset);
+        });
+    }
+
+    void dropOldest(long count, Policy policy) {
+        for (long dropped = 0; dropped < count; dropped++) {
+            long oldest = nextReady(0);
+            take(oldest);
+            kill(oldest, DeathReason.MAXLEN, policy);
+        }
+    }
+
+    /** Removes the ready and delayed messages below {@code end}. */
+    void purge(long end) {
+        for (OffsetSet lane : ready.values()) removeAll(lane.between(0, end));
+        removeAll(delayed.between(0, end));
+        dueTimes.narrow(timer -> hasOpen(timer) ? timer : new Span(timer.first(), 0));
+    }
+
+    /** Removes all messages from {@code from} to {@code below}, exclusive, and returns them. */
+    OffsetSet remove(long from, long below) {
+        OffsetSet removed = open.between(from, below);
+        removeAll(removed);
+        return removed;
+    }
+
+    /** Removes the timers from {@code end} on, which must not fire for the next messages at those offsets. */
+    void truncateTimers(long end) {
+        for (Schedule schedule : List.of(dueTimes, expiryTimes))
+            schedule.narrow(timer -> new Span(timer.first(), Math.min(timer.end(), end) - timer.first()));
+    }
+
+    /** The next ready messages in the order of delivery. */
+    List<Span> peek(int countMax) {
+        List<Span> spans = new ArrayList<>();
+        int left = countMax;
+        for (OffsetSet lane : ready.values()) left -= collect(lane, left, spans);
+        return spans;
+    }
+
+    /** The lowest ready offset that is at least {@code from}, or {@link OffsetSet#NONE}. */
+    long nextReady(long from) {
+        long lowest = OffsetSet.NONE;
+        for (OffsetSet lane : ready.values()) {
+            long next = lane.next(from);
+            if (next != OffsetSet.NONE && (lowest == OffsetSet.NONE || next < lowest)) lowest = next;
+        }
+        return lowest;
+    }
+
+    /** The oldest dead letters of the reason that has the oldest one. Call it only if there are some. */
+    QueueEffect.CopyLetters oldestLetters(int countMax) {
+        Map.Entry<DeathReason, OffsetSet> oldest = letters.entrySet().stream()
+                .filter(entry -> !entry.getValue().isEmpty())
+                .min(Comparator.comparingLong(entry -> entry.getValue().first()))
+                .orElseThrow();
+        List<Span> spans = new ArrayList<>();
+        collect(oldest.getValue(), countMax, spans);
+        return new QueueEffect.CopyLetters(oldest.getKey(), spans);
+    }
+
+    int mark(long offset) {
+        return marks.get(offset);
+    }
+
+    /** The oldest unfinished message, or {@link OffsetSet#NONE}. */
+    long first() {
+        return open.first();
+    }
+
+    long readyCount() {
+        return total(ready);
+    }
+
+    long delayedCount() {
+        return delayed.size();
+    }
+
+    long letterCount() {
+        return total(letters);
+    }
+
+    long heldCount() {
+        return open.size() - readyCount() - delayedCount() - letterCount();
+    }
+
+    long deadTotal() {
+        return dead;
+    }
+
+    long timerCount() {
+        return dueTimes.size() + expiryTimes.size();
+    }
+
+    long nextTimerMillis() {
+        return Math.min(dueTimes.nextMillis(), expiryTimes.nextMillis());
+    }
+
+    private void removeAll(OffsetSet offsets) {
+        for (OffsetSet each : List.of(open, delayed, expired)) each.removeAll(offsets);
+        for (OffsetSet lane : ready.values()) lane.removeAll(offsets);
+        for (OffsetSet ofReason : letters.values()) ofReason.removeAll(offsets);
+        priorities.clear(offsets);
+        marks.clear(offsets);
+        if (open.isEmpty()) clearTimers();
+    }
+
+    private void delay(Span span, long dueMillis) {
+        delayed.add(span);
+        dueTimes.add(dueMillis, span);
+    }
+
+    private void clearTimers() {
+        dueTimes.clear();
+        expiryTimes.clear();
+    }
+
+    private boolean hasOpen(Span span) {
+        long next = open.next(span.first());
+        return next != OffsetSet.NONE && next < span.end();
+    }
+
+    private OffsetSet lane(int priority) {
+        return ready.computeIfAbsent(priority, first -> new OffsetSet());
+    }
+
+    /** Appends the lowest offsets of a set, and returns their number. */
+    private static int collect(OffsetSet from, int countMax, List<Span> to) {
+        int count = 0;
+        for (long offset = from.first(); offset != OffsetSet.NONE && count < countMax; offset = from.next(offset + 1)) {
+            Span.append(to, offset);
+            count++;
+        }
+        return count;
+    }
+
+    private static long total(Map<?, OffsetSet> sets) {
+        long total = 0;
+        for (OffsetSet set : sets.values()) total += set.size();
+        return total;
+    }
+
+    private static <K> Map<K, byte[]> toBytes(Map<K, OffsetSet> sets) {
+        Map<K, byte[]> stored = new HashMap<>();
+        sets.forEach((key, set) -> {
+            if (!set.isEmpty()) stored.put(key, set.toBytes());
+        });
+        return stored;
+    }
+}

@@ -1,0 +1,211 @@
+package akkord.actors.queue.core;
+
+import akkord.actors.queue.core.QueueEvent.Granted;
+import akkord.actors.queue.core.QueueEvent.Joined;
+import akkord.actors.queue.core.QueueEvent.Left;
+import akkord.actors.queue.core.QueueEvent.Settled;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.keeper.KeeperReply;
+import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.queue.keeper.Sync;
+import akkord.protocol.queue.keeper.Sync.Step;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves a queue's consumers: applies their requests once, shares the ready messages among them in turn, and ends their leases. A
+ * consumer is granted messages only while it has a request open and has received its previous grant.
+ */
+final class Dispatcher {
+
+    /** Bounds the size of one journal write. */
+    private static final int GRANTED_PER_DECISION_MAX = 20_000;
+
+    private final QueueState state;
+    private final QueueOutbox out;
+    private final QueueLimits limits;
+    private final Map<String, Presence> presences = new HashMap<>();
+
+    /** The requests that are answered in this decision. */
+    private final Map<String, Request> urgent = new LinkedHashMap<>();
+
+    private final Map<String, Request> polls = new LinkedHashMap<>();
+    private long turns;
+
+    private record Request(Holder holder, Presence presence, Sync sync, Consumer<KeeperReply> to) {}
+
+    /** The state of a consumer that is not persisted. A new keeper starts each lease afresh. */
+    private static final class Presence {
+        int silentTicks;
+        long latestNumber;
+        long lastTurn;
+    }
+
+    Dispatcher(QueueState state, QueueOutbox out, QueueLimits limits) {
+        this.state = state;
+        this.out = out;
+        this.limits = limits;
+    }
+
+    void sync(Sync sync, Consumer<KeeperReply> to, Policy policy) {
+        if (state.consumer(sync.consumer()) == null && !join(sync, to)) return;
+        Holder holder = Objects.requireNonNull(state.consumer(sync.consumer()));
+        Presence presence = presence(holder);
+        if (sync.number() < Math.max(presence.latestNumber, holder.number)) {
+            out.refuse(to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the consumer has sent a later request");
+            return;
+        }
+        presence.latestNumber = sync.number();
+        presence.silentTicks = 0;
+        Request replaced = removeRequest(holder.id);
+        if (replaced != null)
+            out.refuse(replaced.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the consumer has sent a later request");
+        settle(holder, sync, policy);
+        if (sync.step() == Step.LEAVE) {
+            end(holder, policy);
+            out.answer(to, new KeeperReply.Synced(0, List.of(), 0));
+            return;
+        }
+        boolean waits = sync.step() == Step.POLL && sync.lastGrant() >= holder.grant;
+        (waits ? polls : urgent).put(holder.id, new Request(holder, presence, sync, to));
+    }
+
+    /** Grants ready messages, and answers the requests that got some or cannot wait. */
+    void dispatch(boolean singleActiveConsumer) {
+        long ready = Math.min(state.backlog().readyCount(), GRANTED_PER_DECISION_MAX);
+        if (ready > 0) grant(candidates(singleActiveConsumer), (int) ready);
+        urgent.values().forEach(this::answer);
+        urgent.clear();
+    }
+
+    /** Ends the consumers whose lease has run out, and answers all polls, so that the others renew theirs. */
+    void tick(Policy policy) {
+        endIf(holder -> ++presence(holder).silentTicks > QueueLimits.LEASE_TICKS, policy);
+        urgent.putAll(polls);
+        polls.clear();
+    }
+
+    void endIf(Predicate<Holder> condition, Policy policy) {
+        for (Holder holder : List.copyOf(state.consumers())) if (condition.test(holder)) end(holder, policy);
+    }
+
+    void refuseAll(ErrorCode code, String message) {
+        urgent.putAll(polls);
+        urgent.values().forEach(request -> out.refuse(request.to, code, message));
+        urgent.clear();
+        polls.clear();
+        presences.clear();
+    }
+
+    /** Answers the request itself if the consumer cannot join. */
+    private boolean join(Sync sync, Consumer<KeeperReply> to) {
+        if (sync.step() == Step.LEAVE) out.answer(to, new KeeperReply.Synced(0, List.of(), 0));
+        else if (sync.step() != Step.JOIN) refuseEnded(to);
+        else if (state.consumers().size() >= limits.consumersMax())
+            out.refuse(
+                    to,
+                    ErrorCode.GROUP_MAX_SIZE_REACHED,
+                    "the queue has " + limits.consumersMax() + " consumers already (akkord.queue.consumers-max)");
+        else if (hasListener(holder -> holder.exclusive))
+            out.refuse(to, ErrorCode.GROUP_MAX_SIZE_REACHED, "the queue has an exclusive consumer");
+        else if (sync.exclusive() && hasListener(holder -> true))
+            out.refuse(to, ErrorCode.GROUP_MAX_SIZE_REACHED, "the queue has consumers, so none can be exclusive");
+        else {
+            out.emit(new Joined(sync.consumer(), sync.process(), sync.listens(), sync.exclusive()));
+            return true;
+        }
+        return false;
+    }
+
+    private void settle(Holder holder, Sync sync, Policy policy) {
+        if (sync.number() == holder.number) return;
+        List<Span> unused = new ArrayList<>(sync.unused());
+        if (sync.step() == Step.LEAVE && sync.lastGrant() < holder.grant) unused.addAll(holder.lastGranted);
+        if (sync.settlements().isEmpty() && unused.isEmpty() && sync.listens() == holder.listens) return;
+        out.emit(new Settled(holder.id, sync.number(), sync.listens(), sync.settlements(), unused, policy));
+    }
+
+    private void end(Holder holder, Policy policy) {
+        out.emit(new Left(holder.id, policy));
+        presences.remove(holder.id);
+        Request open = removeRequest(holder.id);
+        if (open != null) refuseEnded(open.to);
+    }
+
+    /** The open requests that can take messages, the longest unserved first. */
+    private List<Request> candidates(boolean singleActiveConsumer) {
+        Holder only = null;
+        for (Holder holder : state.consumers())
+            if (only == null && holder.listens && (singleActiveConsumer || holder.exclusive)) only = holder;
+        List<Request> candidates = new ArrayList<>();
+        for (Map<String, Request> requests : List.of(polls, urgent))
+            for (Request request : requests.values())
+                if (request.sync.room() > 0
+                        && request.sync.lastGrant() >= request.holder.grant
+                        && (only == null || only == request.holder)) candidates.add(request);
+        candidates.sort(Comparator.comparingLong(request -> request.presence.lastTurn));
+        return candidates;
+    }
+
+    /** Deals the messages as cards are dealt, but gives each consumer its share in one piece. */
+    private void grant(List<Request> candidates, int messages) {
+        int[] shares = new int[candidates.size()];
+        int left = messages;
+        for (int before = -1; left > 0 && left != before; ) {
+            before = left;
+            int each = Math.max(1, left / Math.max(1, shares.length));
+            for (int index = 0; index < shares.length && left > 0; index++) {
+                int room = Math.min(Sync.GRANT_MAX, candidates.get(index).sync.room()) - shares[index];
+                int more = Math.min(left, Math.min(each, room));
+                shares[index] += more;
+                left -= more;
+            }
+        }
+        for (int index = 0; index < shares.length && shares[index] > 0; index++) {
+            Request request = candidates.get(index);
+            out.emit(new Granted(request.holder.id, state.backlog().peek(shares[index])));
+            request.presence.lastTurn = ++turns;
+            if (polls.remove(request.holder.id) != null) urgent.put(request.holder.id, request);
+        }
+    }
+
+    private void answer(Request request) {
+        List<Offer> offers = new ArrayList<>();
+        if (request.sync.lastGrant() < request.holder.grant)
+            Span.forEach(request.holder.lastGranted, offset -> {
+                if (request.holder.held.contains(offset))
+                    Offer.append(offers, offset, state.backlog().mark(offset));
+            });
+        out.answer(request.to, new KeeperReply.Synced(request.holder.grant, offers, limits.leaseMillis()));
+    }
+
+    private void refuseEnded(Consumer<KeeperReply> to) {
+        out.refuse(
+                to,
+                ErrorCode.UNKNOWN_MEMBER_ID,
+                "the queue has ended this consumer and requeued its messages, because the consumer's node was cut off or the "
+                        + "queue's log has lost records; subscribe again");
+    }
+
+    private boolean hasListener(Predicate<Holder> condition) {
+        return state.consumers().stream().anyMatch(holder -> holder.listens && condition.test(holder));
+    }
+
+    private @Nullable Request removeRequest(String consumer) {
+        Request request = urgent.remove(consumer);
+        return request != null ? request : polls.remove(consumer);
+    }
+
+    private Presence presence(Holder holder) {
+        return presences.computeIfAbsent(holder.id, first -> new Presence());
+    }
+}

@@ -1,0 +1,242 @@
+package akkord.actors.queue.core;
+
+import akkord.actors.queue.core.QueueEvent.Arrived;
+import akkord.actors.queue.core.QueueEvent.Dropped;
+import akkord.actors.queue.core.QueueEvent.Forgotten;
+import akkord.actors.queue.core.QueueEvent.LettersCopied;
+import akkord.actors.queue.core.QueueEvent.Purged;
+import akkord.actors.queue.core.QueueEvent.TimePassed;
+import akkord.actors.queue.core.QueueEvent.Trimmed;
+import akkord.actors.queue.core.QueueEvent.Truncated;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.offsets.OffsetSet;
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.KeeperReply;
+import akkord.protocol.queue.keeper.KeeperRequest;
+import akkord.protocol.queue.keeper.LogReport;
+import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.queue.keeper.Sync;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The state machine of one durable queue. The shell passes it a batch of inputs, calls {@link #decide}, persists the events and then
+ * runs the effects. Times are by the wall clock, and may go back. Not thread-safe.
+ */
+public final class QueueCore {
+
+    private static final String DELETED = "the queue was deleted";
+
+    private final QueueState state = new QueueState();
+    private final QueueOutbox out = new QueueOutbox(state);
+    private final QueueLimits limits;
+    private final Predicate<String> hasEnded;
+    private final Dispatcher dispatcher;
+    private final List<CatchingUp> catchingUp = new ArrayList<>();
+    private QueueOptions options = QueueOptions.DURABLE;
+    private long lastUsedMillis;
+    private boolean isCopying;
+    private long copyFromMillis;
+
+    private record CatchingUp(long end, Consumer<KeeperReply> to) {}
+
+    /** @param hasEnded whether a node's process is known to be over, so that its consumers need no lease */
+    public QueueCore(QueueLimits limits, Predicate<String> hasEnded, long nowMillis) {
+        this.limits = limits;
+        this.hasEnded = hasEnded;
+        this.dispatcher = new Dispatcher(state, out, limits);
+        this.lastUsedMillis = nowMillis;
+    }
+
+    public void load(QueueSnapshot snapshot) {
+        state.load(snapshot);
+    }
+
+    /** Applies a persisted event to a new core, oldest first. */
+    public void replay(QueueEvent event) {
+        state.apply(event);
+    }
+
+    public QueueSnapshot snapshot() {
+        return state.snapshot();
+    }
+
+    /** Called before the first input. */
+    public void configure(QueueOptions queue, long nowMillis) {
+        options = queue;
+        endConsumersOfEndedProcesses(nowMillis);
+    }
+
+    public void handle(KeeperRequest request, Consumer<KeeperReply> to, long nowMillis) {
+        if (request instanceof KeeperRequest.Forget) onForget(to);
+        else if (state.isForgotten()) out.refuse(to, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
+        else if (request instanceof KeeperRequest.Consume consume) onSync(consume.sync(), to, nowMillis);
+        else if (request instanceof KeeperRequest.Report report) onReport(report.report(), to, nowMillis);
+        else if (request instanceof KeeperRequest.CatchUp catchUp) catchingUp.add(new CatchingUp(catchUp.end(), to));
+        else if (request instanceof KeeperRequest.Count) onCount(to, nowMillis);
+        else if (request instanceof KeeperRequest.Purge purge) onPurge(purge.end(), to, nowMillis);
+        else if (request instanceof KeeperRequest.Browse browse) onBrowse(browse, to, nowMillis);
+        else if (request instanceof KeeperRequest.Touch) {
+            lastUsedMillis = nowMillis;
+            out.answer(to, new KeeperReply.Done());
+        }
+    }
+
+    /**
+     * Checks the leases. Counting ticks, and not time, keeps a paused keeper from blaming its consumers. Calls must be at least {@link
+     * QueueLimits#tickMillis} apart.
+     */
+    public void tick(long nowMillis) {
+        if (state.isForgotten()) return;
+        endConsumersOfEndedProcesses(nowMillis);
+        dispatcher.tick(policy(nowMillis));
+        for (CatchingUp each : catchingUp)
+            out.refuse(each.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the queue is still reading its log; try again");
+        catchingUp.clear();
+        if (state.consumers().stream().anyMatch(holder -> holder.listens)) lastUsedMillis = nowMillis;
+        if (options.unusedMillis() != QueueOptions.NONE && nowMillis - lastUsedMillis >= options.unusedMillis())
+            out.add(new QueueEffect.DeleteQueue());
+    }
+
+    /** Reports the result of {@link QueueEffect.CopyLetters}. @param copied empty if the copy failed */
+    public void lettersCopied(List<Span> copied, long nowMillis) {
+        isCopying = false;
+        if (copied.isEmpty()) copyFromMillis = nowMillis + limits.letterRetryMillis();
+        else if (!state.isForgotten()) out.emit(new LettersCopied(copied));
+    }
+
+    /** Asks for a snapshot. */
+    public void park() {
+        if (!state.isForgotten()) out.emit(new QueueEvent.Parked());
+    }
+
+    /** Ends a batch of inputs. */
+    public QueueDecision decide(long nowMillis) {
+        advance(nowMillis);
+        catchingUp.removeIf(each -> {
+            boolean isDone = each.end <= state.end() || isFull();
+            if (isDone) out.answer(each.to, new KeeperReply.Done());
+            return isDone;
+        });
+        if (hasLettersToCopy() && nowMillis >= copyFromMillis) {
+            isCopying = true;
+            out.add(state.backlog().oldestLetters(limits.lettersPerCopyMax()));
+        }
+        return out.drain();
+    }
+
+    /** When {@link #decide} is to be called, at the latest; Long.MAX_VALUE for never. */
+    public long nextDeadlineMillis() {
+        return Math.min(state.backlog().nextTimerMillis(), hasLettersToCopy() ? copyFromMillis : Long.MAX_VALUE);
+    }
+
+    /** Whether the queue has no work that would start without a request, so that its keeper can passivate. */
+    public boolean isIdle() {
+        return state.isForgotten()
+                || (state.consumers().isEmpty()
+                        && !isCopying
+                        && nextDeadlineMillis() == Long.MAX_VALUE
+                        && options.unusedMillis() == QueueOptions.NONE);
+    }
+
+    public boolean isForgotten() {
+        return state.isForgotten();
+    }
+
+    /** Timers come first, so that no expired message is delivered; the length comes last, so that it counts no delivered one. */
+    private void advance(long nowMillis) {
+        if (state.backlog().nextTimerMillis() <= nowMillis) out.emit(new TimePassed(policy(nowMillis)));
+        dispatcher.dispatch(options.singleActiveConsumer());
+        if (options.lengthMax() == QueueOptions.NONE || options.overflow() != QueueOptions.Overflow.DROP_HEAD) return;
+        long excess = state.backlog().readyCount() - options.lengthMax();
+        if (excess > 0) out.emit(new Dropped(excess, policy(nowMillis)));
+    }
+
+    private void onSync(Sync sync, Consumer<KeeperReply> to, long nowMillis) {
+        if (sync.step() == Sync.Step.JOIN) endConsumersOfEndedProcesses(nowMillis);
+        if (sync.step() != Sync.Step.POLL) lastUsedMillis = nowMillis;
+        dispatcher.sync(sync, to, policy(nowMillis));
+    }
+
+    private void onReport(LogReport report, Consumer<KeeperReply> to, long nowMillis) {
+        boolean fits = report.basisEnd() == state.end()
+                && report.basisEpoch() == state.leaderEpoch()
+                && report.leaderEpoch() >= state.leaderEpoch();
+        if (fits) {
+            if (report.from() < state.end()) truncate(report.from(), nowMillis);
+            if (state.start() < Math.min(report.logStart(), state.end())) out.emit(new Trimmed(report.logStart()));
+            if (report.to() > state.end() && !isFull())
+                out.emit(new Arrived(withoutPastDelays(report.arrivals(), nowMillis), report.to(), report.leaderEpoch()));
+        }
+        out.answer(to, new KeeperReply.Position(state.start(), state.end(), state.leaderEpoch(), isFull()));
+    }
+
+    /** Ends the consumers that hold lost messages, or their settlements would apply to the next messages at those offsets. */
+    private void truncate(long end, long nowMillis) {
+        dispatcher.endIf(holder -> holder.held.next(end) != OffsetSet.NONE, policy(nowMillis));
+        out.emit(new Truncated(end));
+    }
+
+    private static List<Arrival> withoutPastDelays(List<Arrival> arrivals, long nowMillis) {
+        return arrivals.stream()
+                .map(each -> each.dueMillis() > nowMillis
+                        ? each
+                        : new Arrival(each.first(), each.count(), each.priority(), 0, each.expiresMillis()))
+                .toList();
+    }
+
+    private void onCount(Consumer<KeeperReply> to, long nowMillis) {
+        advance(nowMillis);
+        out.answer(to, new KeeperReply.Counted(state.counts()));
+    }
+
+    private void onPurge(long end, Consumer<KeeperReply> to, long nowMillis) {
+        advance(nowMillis);
+        long before = waitingCount();
+        if (before > 0) out.emit(new Purged(end));
+        out.answer(to, new KeeperReply.Purged(before - waitingCount()));
+    }
+
+    private void onBrowse(KeeperRequest.Browse browse, Consumer<KeeperReply> to, long nowMillis) {
+        advance(nowMillis);
+        List<Offer> offers = new ArrayList<>();
+        long offset = state.backlog().nextReady(Math.max(0, browse.from()));
+        for (int left = Math.min(browse.countMax(), Sync.GRANT_MAX); left > 0 && offset != OffsetSet.NONE; left--) {
+            Offer.append(offers, offset, state.backlog().mark(offset));
+            offset = state.backlog().nextReady(offset + 1);
+        }
+        out.answer(to, new KeeperReply.Listed(offers));
+    }
+
+    private void onForget(Consumer<KeeperReply> to) {
+        dispatcher.refuseAll(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
+        for (CatchingUp each : catchingUp) out.refuse(each.to, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
+        catchingUp.clear();
+        if (!state.isForgotten()) out.emit(new Forgotten());
+        out.answer(to, new KeeperReply.Done());
+    }
+
+    private void endConsumersOfEndedProcesses(long nowMillis) {
+        dispatcher.endIf(holder -> hasEnded.test(holder.process), policy(nowMillis));
+    }
+
+    private long waitingCount() {
+        return state.backlog().readyCount() + state.backlog().delayedCount();
+    }
+
+    private boolean hasLettersToCopy() {
+        return !isCopying && state.backlog().letterCount() > 0;
+    }
+
+    private boolean isFull() {
+        return state.backlog().timerCount() >= limits.timersMax();
+    }
+
+    private Policy policy(long nowMillis) {
+        return Policy.of(options, nowMillis);
+    }
+}

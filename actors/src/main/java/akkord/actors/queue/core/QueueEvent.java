@@ -1,0 +1,50 @@
+package akkord.actors.queue.core;
+
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.Settlement;
+import java.util.List;
+
+/** The persisted events of a queue. They carry the time and the options that applied, so replay needs neither. */
+public sealed interface QueueEvent extends QueuePersisted {
+
+    /** The log has these messages below {@code end}. */
+    record Arrived(List<Arrival> arrivals, long end, int leaderEpoch) implements QueueEvent {}
+
+    /** The log has deleted the records below {@code logStart}, although some were not finished. */
+    record Trimmed(long logStart) implements QueueEvent {}
+
+    /** The log has lost the records from {@code end} on, and will give their offsets to other messages. */
+    record Truncated(long end) implements QueueEvent {}
+
+    record Joined(String consumer, String process, boolean listens, boolean exclusive) implements QueueEvent {}
+
+    /** The consumer's request {@code number} was applied. */
+    record Settled(
+            String consumer, long number, boolean listens, List<Settlement> settlements, List<Span> unused, Policy policy)
+            implements QueueEvent {}
+
+    /** The consumer holds these messages, which were ready. */
+    record Granted(String consumer, List<Span> offsets) implements QueueEvent {}
+
+    /** The consumer is gone, and the deliveries of its messages have failed. */
+    record Left(String consumer, Policy policy) implements QueueEvent {}
+
+    /** The timers up to the policy's time have fired. */
+    record TimePassed(Policy policy) implements QueueEvent {}
+
+    /** The oldest ready messages were dropped at the maximum length. */
+    record Dropped(long count, Policy policy) implements QueueEvent {}
+
+    /** The ready and delayed messages below {@code end} were removed. */
+    record Purged(long end) implements QueueEvent {}
+
+    /** These dead letters are in the dead-letter queue. */
+    record LettersCopied(List<Span> offsets) implements QueueEvent {}
+
+    /** The queue was deleted. */
+    record Forgotten() implements QueueEvent {}
+
+    /** Triggers a snapshot, so that the journal keeps little of an idle queue. */
+    record Parked() implements QueueEvent {}
+}

@@ -1,0 +1,39 @@
+package akkord.actors.queue.core;
+
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.DeathReason;
+import java.util.List;
+import java.util.Map;
+
+/** The persistent state of a queue. Byte arrays are the stored forms of the collections in {@code akkord.protocol.offsets}. */
+@SuppressWarnings("ArrayRecordComponent")
+public record QueueSnapshot(
+        long end, int leaderEpoch, StoredBacklog backlog, List<StoredConsumer> consumers, StoredTotals totals)
+        implements QueuePersisted {
+
+    /** See the fields of {@link Backlog}. */
+    public record StoredBacklog(
+            byte[] open,
+            Map<Integer, byte[]> ready,
+            byte[] delayed,
+            byte[] expired,
+            Map<DeathReason, byte[]> letters,
+            List<byte[]> priorities,
+            List<byte[]> marks,
+            List<byte[]> dueTimes,
+            List<byte[]> expiryTimes,
+            long dead) {}
+
+    /** See the fields of {@link Holder}. */
+    public record StoredConsumer(
+            String id,
+            String process,
+            boolean listens,
+            boolean exclusive,
+            long number,
+            long grant,
+            List<Span> lastGranted,
+            byte[] held) {}
+
+    public record StoredTotals(long published, long delivered, long acknowledged) {}
+}

@@ -1,0 +1,196 @@
+package akkord.actors.queue.core;
+
+import akkord.actors.queue.core.QueueEvent.Arrived;
+import akkord.actors.queue.core.QueueEvent.Dropped;
+import akkord.actors.queue.core.QueueEvent.Forgotten;
+import akkord.actors.queue.core.QueueEvent.Granted;
+import akkord.actors.queue.core.QueueEvent.Joined;
+import akkord.actors.queue.core.QueueEvent.Left;
+import akkord.actors.queue.core.QueueEvent.LettersCopied;
+import akkord.actors.queue.core.QueueEvent.Purged;
+import akkord.actors.queue.core.QueueEvent.Settled;
+import akkord.actors.queue.core.QueueEvent.TimePassed;
+import akkord.actors.queue.core.QueueEvent.Trimmed;
+import akkord.actors.queue.core.QueueEvent.Truncated;
+import akkord.actors.queue.core.QueueSnapshot.StoredTotals;
+import akkord.protocol.offsets.OffsetSet;
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.DeathReason;
+import akkord.protocol.queue.keeper.Settlement;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The persistent state of a queue. Only events change it. */
+final class QueueState {
+
+    private static final int NO_EPOCH = -1;
+
+    /** In the order of joining. */
+    private final Map<String, Holder> consumers = new LinkedHashMap<>();
+
+    private Backlog backlog = new Backlog();
+    private long end;
+    private int leaderEpoch = NO_EPOCH;
+    private long published;
+    private long delivered;
+    private long acknowledged;
+    private boolean isForgotten;
+
+    void apply(QueueEvent event) {
+        isForgotten = event instanceof Forgotten;
+        if (event instanceof Arrived arrived) onArrived(arrived);
+        else if (event instanceof Granted granted) onGranted(granted);
+        else if (event instanceof Settled settled) onSettled(settled);
+        else if (event instanceof Joined joined) consumers.put(joined.consumer(), new Holder(joined));
+        else if (event instanceof Left left) onLeft(left);
+        else if (event instanceof TimePassed passed) backlog.fireTimers(passed.policy());
+        else if (event instanceof Dropped dropped) backlog.dropOldest(dropped.count(), dropped.policy());
+        else if (event instanceof Purged purged) backlog.purge(purged.end());
+        else if (event instanceof LettersCopied copied) Span.forEach(copied.offsets(), backlog::letterCopied);
+        else if (event instanceof Trimmed trimmed) remove(0, trimmed.logStart());
+        else if (event instanceof Truncated truncated) onTruncated(truncated.end());
+        else if (event instanceof Forgotten)
+            load(new QueueSnapshot(0, NO_EPOCH, new Backlog().stored(), List.of(), new StoredTotals(0, 0, 0)));
+    }
+
+    private void onArrived(Arrived arrived) {
+        for (Arrival arrival : arrived.arrivals()) {
+            backlog.arrive(arrival);
+            published += arrival.count();
+        }
+        end = arrived.end();
+        leaderEpoch = arrived.leaderEpoch();
+    }
+
+    private void onGranted(Granted granted) {
+        Holder holder = known(granted.consumer());
+        holder.grant++;
+        holder.lastGranted = granted.offsets();
+        Span.forEach(granted.offsets(), backlog::take);
+        for (Span span : granted.offsets()) {
+            holder.held.add(span);
+            delivered += span.count();
+        }
+    }
+
+    /** Skips offsets that the consumer does not hold, which happens if their records were deleted. */
+    private void onSettled(Settled settled) {
+        Holder holder = known(settled.consumer());
+        holder.number = settled.number();
+        holder.listens = settled.listens();
+        for (Settlement settlement : settled.settlements())
+            Span.forEach(settlement.offsets(), offset -> {
+                if (holder.held.remove(offset)) settle(offset, settlement.outcome(), settled.policy());
+            });
+        Span.forEach(settled.unused(), offset -> {
+            if (holder.held.remove(offset)) backlog.putBack(offset, settled.policy());
+        });
+    }
+
+    private void settle(long offset, Outcome outcome, Policy policy) {
+        switch (outcome) {
+            case ACK -> {
+                backlog.finish(offset);
+                acknowledged++;
+            }
+            case REQUEUE -> backlog.fail(offset, policy);
+            case RELEASE -> backlog.release(offset, policy);
+            case REJECT -> backlog.kill(offset, DeathReason.REJECTED, policy);
+        }
+    }
+
+    private void onLeft(Left left) {
+        known(left.consumer()).held.forEach(offset -> backlog.fail(offset, left.policy()));
+        consumers.remove(left.consumer());
+    }
+
+    private void onTruncated(long newEnd) {
+        remove(newEnd, end);
+        backlog.truncateTimers(newEnd);
+        end = newEnd;
+    }
+
+    private void remove(long from, long below) {
+        OffsetSet removed = backlog.remove(from, below);
+        for (Holder holder : consumers.values()) holder.held.removeAll(removed);
+    }
+
+    private Holder known(String consumer) {
+        return Objects.requireNonNull(consumers.get(consumer), "an event names only consumers that have joined");
+    }
+
+    QueueSnapshot snapshot() {
+        return new QueueSnapshot(
+                end,
+                leaderEpoch,
+                backlog.stored(),
+                consumers.values().stream().map(Holder::stored).toList(),
+                new StoredTotals(published, delivered, acknowledged));
+    }
+
+    void load(QueueSnapshot snapshot) {
+        end = snapshot.end();
+        leaderEpoch = snapshot.leaderEpoch();
+        backlog = new Backlog(snapshot.backlog());
+        consumers.clear();
+        snapshot.consumers().forEach(stored -> consumers.put(stored.id(), new Holder(stored)));
+        published = snapshot.totals().published();
+        delivered = snapshot.totals().delivered();
+        acknowledged = snapshot.totals().acknowledged();
+    }
+
+    QueueCounts counts() {
+        return new QueueCounts(
+                backlog.readyCount(),
+                backlog.heldCount(),
+                backlog.delayedCount(),
+                backlog.letterCount(),
+                (int) consumers.values().stream()
+                        .filter(holder -> holder.listens)
+                        .count(),
+                end - start(),
+                published,
+                delivered,
+                acknowledged,
+                backlog.deadTotal());
+    }
+
+    Backlog backlog() {
+        return backlog;
+    }
+
+    @Nullable
+    Holder consumer(String id) {
+        return consumers.get(id);
+    }
+
+    /** Oldest first. */
+    Collection<Holder> consumers() {
+        return consumers.values();
+    }
+
+    /** Every message below it is finished. */
+    long start() {
+        long first = backlog.first();
+        return first == OffsetSet.NONE ? end : first;
+    }
+
+    long end() {
+        return end;
+    }
+
+    int leaderEpoch() {
+        return leaderEpoch;
+    }
+
+    boolean isForgotten() {
+        return isForgotten;
+    }
+}

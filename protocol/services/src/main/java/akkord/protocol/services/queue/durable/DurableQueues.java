@@ -1,0 +1,80 @@
+package akkord.protocol.services.queue.durable;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.queue.keeper.KeeperChores;
+import akkord.protocol.services.queue.ConsumeOptions;
+import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.Queues;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The durable queues as one node serves them. Any thread. */
+public final class DurableQueues {
+
+    /** How long a stopping node waits for its consumers to hand back their messages. */
+    private static final long LEAVE_MILLIS = 2_000;
+
+    final DurableContext context;
+    final QueueCatalog catalog;
+    final MessageReader reader;
+    final KeeperCalls keepers;
+    final QueueWriter writer;
+    private final LedQueues led;
+    private final Set<DurableSubscription> subscriptions = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isFollowing = new AtomicBoolean();
+
+    public DurableQueues(DurableContext context) {
+        this.context = context;
+        catalog = new QueueCatalog(context);
+        reader = new MessageReader(context);
+        keepers = new KeeperCalls(context, reader);
+        writer = new QueueWriter(context, keepers);
+        led = new LedQueues(context);
+    }
+
+    /** One connection's access, without any check of rights. */
+    public Queues open() {
+        return new DurableSession(this);
+    }
+
+    public KeeperChores chores() {
+        return new Chores(context, catalog, reader, writer);
+    }
+
+    /** Called after every change of the metadata. Does not block, and handles changes that come quickly together. */
+    public void imageChanged() {
+        if (isFollowing.compareAndSet(false, true)) context.executor().execute(this::follow);
+    }
+
+    /** Cancels the remaining consumers, so that others get their messages without waiting for the leases to end. */
+    public CompletionStage<?> stop() {
+        led.stop();
+        RefusedException stops = new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "this node stops: use another one");
+        subscriptions.forEach(each -> each.cancel(stops));
+        return CompletableFuture.allOf(subscriptions.stream()
+                        .map(each -> each.ended().toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, LEAVE_MILLIS, TimeUnit.MILLISECONDS)
+                .thenRun(() -> subscriptions.forEach(each -> each.abandon(stops)));
+    }
+
+    DurableSubscription subscription(StoredQueue queue, ConsumeOptions options, DeliveryListener listener) {
+        DurableSubscription subscription = new DurableSubscription(context, keepers, reader, queue, options, listener);
+        subscriptions.add(subscription);
+        subscription.ended().thenRun(() -> subscriptions.remove(subscription));
+        return subscription;
+    }
+
+    private synchronized void follow() {
+        isFollowing.set(false);
+        MetadataImage image = context.metadata().image();
+        catalog.forgetDeleted(image);
+        led.follow(image);
+    }
+}

@@ -1,0 +1,236 @@
+package akkord.protocol.services.queue.durable;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.consumer.ConsumerCore;
+import akkord.protocol.queue.keeper.KeeperReply;
+import akkord.protocol.queue.keeper.KeeperRequest;
+import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.queue.keeper.Sync;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.queue.ConsumeOptions;
+import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.QueueDelivery;
+import akkord.protocol.services.queue.Subscription;
+import akkord.protocol.time.SteadyTime;
+import com.google.common.util.concurrent.MoreExecutors;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shell around a {@link ConsumerCore}: sends its requests, reads its messages within the memory budget, and calls the door. All
+ * state changes run one after the other on {@link #serial}. Any thread.
+ */
+final class DurableSubscription implements Subscription {
+
+    private final DurableContext context;
+    private final KeeperCalls keepers;
+    private final MessageReader reader;
+    private final StoredQueue queue;
+    private final DeliveryListener listener;
+    private final Executor serial;
+    private final ConsumerCore<CompletableFuture<Optional<Offer>>> core;
+    private final CompletableFuture<Optional<Offer>> joined = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** From the start of a read until the door has written its messages; null in between. */
+    private @Nullable MemoryAccount delivering;
+
+    /** Why calls fail, once the consumer is closing. */
+    private Throwable endReason = new RefusedException(ErrorCode.UNKNOWN_MEMBER_ID, "the consumer is closed");
+
+    DurableSubscription(
+            DurableContext context,
+            KeeperCalls keepers,
+            MessageReader reader,
+            StoredQueue queue,
+            ConsumeOptions options,
+            DeliveryListener listener) {
+        this.context = context;
+        this.keepers = keepers;
+        this.reader = reader;
+        this.queue = queue;
+        this.listener = listener;
+        this.serial = MoreExecutors.newSequentialExecutor(context.executor());
+        NodeImage node = context.metadata().image().nodes().get(context.nodeId());
+        this.core = new ConsumerCore<>(
+                TopicId.random().toString(),
+                node == null ? "" : node.incarnation(),
+                Math.max(0, options.prefetch()),
+                options.exclusive(),
+                joined);
+    }
+
+    CompletionStage<Subscription> start() {
+        run(() -> {});
+        return joined.thenApply(accepted -> this);
+    }
+
+    /** Completes when the consumer is over, for any reason. */
+    CompletionStage<Void> ended() {
+        return ended;
+    }
+
+    @Override
+    public CompletionStage<Void> settle(List<Long> ids, Outcome outcome) {
+        List<Long> offsets = List.copyOf(ids);
+        return call(done -> {
+                    if (!core.settle(offsets, outcome, done))
+                        done.completeExceptionally(new RefusedException(
+                                ErrorCode.INVALID_RECORD_STATE,
+                                "the consumer does not hold each of these messages of \"" + queue.name()
+                                        + "\", or names one twice"));
+                })
+                .thenAccept(settled -> {});
+    }
+
+    @Override
+    public CompletionStage<Void> prefetch(int prefetch) {
+        return call(done -> core.prefetch(Math.max(0, prefetch), done)).thenAccept(changed -> {});
+    }
+
+    @Override
+    public CompletionStage<Optional<QueueDelivery>> pull() {
+        return keepers.catchUp(queue)
+                .thenCompose(end -> call(core::pull))
+                .thenCompose(pulled -> pulled.map(this::readPulled)
+                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+    }
+
+    @Override
+    public CompletionStage<Void> close() {
+        run(this::leave);
+        return ended;
+    }
+
+    /** Ends the consumer, and tells the door why. */
+    void cancel(Throwable reason) {
+        run(() -> {
+            if (core.isClosing()) return;
+            endReason = reason;
+            leave();
+            if (joined.isDone()) listener.cancelled(reason);
+        });
+    }
+
+    /** Ends the consumer without waiting for the keeper. */
+    void abandon(Throwable reason) {
+        run(() -> end(reason));
+    }
+
+    private void leave() {
+        if (core.isClosing()) return;
+        CompletableFuture<Optional<Offer>> left = new CompletableFuture<>();
+        left.thenRun(() -> end(endReason));
+        core.close(left);
+    }
+
+    private void end(Throwable reason) {
+        boolean tellsDoor = !core.isClosing() && joined.isDone();
+        if (!core.isClosing()) endReason = reason;
+        core.end().forEach(call -> call.completeExceptionally(reason));
+        if (delivering != null) delivering.close();
+        ended.complete(null);
+        if (tellsDoor) listener.cancelled(reason);
+    }
+
+    private CompletionStage<Optional<Offer>> call(Consumer<CompletableFuture<Optional<Offer>>> action) {
+        CompletableFuture<Optional<Offer>> done = new CompletableFuture<>();
+        run(() -> {
+            if (core.isClosing()) done.completeExceptionally(endReason);
+            else action.accept(done);
+        });
+        return done;
+    }
+
+    /** Makes a change, and then does what the core needs done. */
+    private void run(Runnable change) {
+        serial.execute(() -> {
+            try {
+                change.run();
+                Sync sync = core.nextSync(SteadyTime.millis());
+                if (sync != null) send(sync, SteadyTime.millis());
+                if (delivering == null) read(core.beginRead(SteadyTime.millis()));
+            } catch (RuntimeException broken) {
+                if (core.isClosing()) end(broken);
+                else cancel(broken);
+            }
+        });
+    }
+
+    private void send(Sync sync, long firstSentMillis) {
+        context.keepers()
+                .ask(queue.id(), new KeeperRequest.Consume(sync))
+                .whenComplete((reply, failure) -> run(() -> {
+                    if (failure != null) onUnanswered(sync, firstSentMillis, GrpcStatuses.cause(failure));
+                    else
+                        for (var complete : core.answered(sync, (KeeperReply.Synced) reply))
+                            complete.call().complete(Optional.ofNullable(complete.pulled()));
+                }));
+    }
+
+    /** Only joining and leaving time out. In between, the consumer waits for its keeper for as long as its client does. */
+    private void onUnanswered(Sync sync, long firstSentMillis, Throwable failure) {
+        if (!core.awaits(sync)) return;
+        boolean isLate = (sync.step() == Sync.Step.JOIN || core.isClosing())
+                && SteadyTime.millis() - firstSentMillis
+                        >= context.settings().callTimeout().toMillis();
+        if (!queue.existsIn(context.metadata().image())) end(queue.deleted());
+        else if (isLate || !KeeperCalls.isTransient(failure)) end(failure);
+        else
+            context.after(context.settings().retryPause())
+                    .thenRun(() -> run(() -> {
+                        if (core.awaits(sync)) send(sync, firstSentMillis);
+                    }));
+    }
+
+    private void read(List<Offer> wanted) {
+        if (wanted.isEmpty()) return;
+        MemoryAccount memory = context.memory().open(Pool.QUEUE_MESSAGES, () -> cancel(MemoryAccount.refusal()));
+        delivering = memory;
+        reader.read(queue, wanted, memory).whenComplete((read, failure) -> run(() -> {
+            if (failure == null) deliver(read, memory);
+            else {
+                core.endRead(0, offset -> false, SteadyTime.millis());
+                memory.close();
+                context.after(context.settings().retryPause()).thenRun(() -> run(() -> delivering = null));
+            }
+        }));
+    }
+
+    private void deliver(MessageReader.Read read, MemoryAccount memory) {
+        List<QueueDelivery> messages =
+                read.of(core.endRead(read.covered(), read.messages()::containsKey, SteadyTime.millis()));
+        memory.awaitClient();
+        CompletionStage<?> written =
+                messages.isEmpty() ? CompletableFuture.completedFuture(null) : listener.deliver(this, messages);
+        written.whenComplete((done, failure) -> run(() -> {
+            memory.close();
+            delivering = null;
+            if (failure != null) leave();
+        }));
+    }
+
+    /** Pulls the next message if the record of this one was deleted. */
+    private CompletionStage<Optional<QueueDelivery>> readPulled(Offer offer) {
+        List<Long> id = List.of(offer.first());
+        return keepers.retrying(queue, () -> reader.readForCaller(queue, List.of(offer)))
+                .whenComplete((read, failure) -> {
+                    if (failure != null) settle(id, Outcome.RELEASE);
+                })
+                .thenCompose(read -> read.messages().isEmpty()
+                        ? settle(id, Outcome.ACK).thenCompose(gone -> pull())
+                        : CompletableFuture.completedFuture(read.of(List.of(offer)).stream()
+                                .findFirst()));
+    }
+}

@@ -1,0 +1,66 @@
+package akkord.protocol.services.queue.durable;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.keeper.KeeperReply;
+import akkord.protocol.queue.keeper.KeeperRequest;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.SteadyTime;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Single requests about a queue, which are repeated while its keeper or its leader is being replaced. Any thread. */
+final class KeeperCalls {
+
+    private final DurableContext context;
+    private final MessageReader reader;
+
+    KeeperCalls(DurableContext context, MessageReader reader) {
+        this.context = context;
+        this.reader = reader;
+    }
+
+    static boolean isTransient(Throwable failure) {
+        return GrpcStatuses.cause(failure) instanceof RefusedException refused
+                && (refused.refusal().code() == ErrorCode.REQUEST_TIMED_OUT
+                        || GrpcStatuses.of(refused).getCode() == Status.Code.UNAVAILABLE);
+    }
+
+    <R extends KeeperReply> CompletionStage<R> ask(StoredQueue queue, KeeperRequest request, Class<R> reply) {
+        return retrying(queue, () -> context.keepers().ask(queue.id(), request)).thenApply(reply::cast);
+    }
+
+    /** Waits until the keeper knows every message that was confirmed before this call, and returns the log's end. */
+    CompletionStage<Long> catchUp(StoredQueue queue) {
+        return retrying(queue, () -> reader.end(queue))
+                .thenCompose(end -> ask(queue, new KeeperRequest.CatchUp(end), KeeperReply.Done.class)
+                        .thenApply(done -> end));
+    }
+
+    CompletionStage<QueueCounts> count(StoredQueue queue) {
+        return catchUp(queue)
+                .thenCompose(end -> ask(queue, new KeeperRequest.Count(), KeeperReply.Counted.class))
+                .thenApply(KeeperReply.Counted::counts);
+    }
+
+    <T> CompletionStage<T> retrying(StoredQueue queue, Supplier<CompletionStage<T>> attempt) {
+        return retrying(
+                queue,
+                attempt,
+                SteadyTime.millis() + context.settings().callTimeout().toMillis());
+    }
+
+    private <T> CompletionStage<T> retrying(
+            StoredQueue queue, Supplier<CompletionStage<T>> attempt, long deadlineMillis) {
+        return attempt.get().exceptionallyCompose(failure -> {
+            if (!queue.existsIn(context.metadata().image())) throw queue.deleted();
+            if (!isTransient(failure) || SteadyTime.millis() >= deadlineMillis)
+                return CompletableFuture.failedFuture(failure);
+            return context.after(context.settings().retryPause())
+                    .thenCompose(paused -> retrying(queue, attempt, deadlineMillis));
+        });
+    }
+}

@@ -1,0 +1,147 @@
+package akkord.protocol.services.queue.durable;
+
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.LogAnswer;
+import akkord.protocol.partition.LogReader;
+import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.partition.PartitionView;
+import akkord.protocol.partition.PendingFetch;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.keeper.KeeperReply.Position;
+import akkord.protocol.queue.keeper.KeeperRequest;
+import akkord.protocol.queue.keeper.LogReport;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.SteadyTime;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs on the leader of a queue's partition. It reports new records to the keeper, whichever door has written them, and deletes the
+ * records that the keeper has finished. While the queue has records it also reports at an interval, which restarts a keeper whose node
+ * was lost. One step runs at a time.
+ */
+final class LogReporter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogReporter.class);
+
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
+    private static final Duration PAUSE_MIN = Duration.ofMillis(5);
+
+    private final DurableContext context;
+    private final StoredQueue queue;
+    private volatile boolean isStopped;
+
+    /** Null until the keeper has answered in {@link #leaderEpoch}. */
+    private @Nullable Position keeper;
+
+    private int leaderEpoch = -1;
+    private long reportedMillis;
+    private long trimmedMillis = SteadyTime.millis();
+    private Duration pause = PAUSE_MIN;
+
+    LogReporter(DurableContext context, StoredQueue queue) {
+        this.context = context;
+        this.queue = queue;
+    }
+
+    void start() {
+        context.blocking().execute(this::run);
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    private void run() {
+        if (isStopped) return;
+        CompletableFuture.completedFuture(null)
+                .thenCompose(begin -> step())
+                .exceptionallyCompose(this::afterFailure)
+                .thenRunAsync(this::run, context.blocking());
+    }
+
+    private CompletionStage<Void> step() {
+        LocalPartition local = context.leaders().partition(queue.partition(), queue.id());
+        PartitionView view = local.view();
+        LogReader log = view.log();
+        if (log == null || view.role() != PartitionView.Role.LEADER) return backOff();
+        if (view.leaderEpoch() != leaderEpoch) keeper = null;
+        leaderEpoch = view.leaderEpoch();
+        Position known = keeper;
+        if (known == null) return send(LogReport.probe(leaderEpoch));
+        if (known.leaderEpoch() > leaderEpoch) return backOff();
+        LogReport report = LogAnswer.of(
+                        local,
+                        () -> LogScan.report(
+                                queue, view, log, known, context.settings().decompressedBytesMax()))
+                .orRefuse(queue.partition());
+        boolean hasLost = report.from() < known.end();
+        if (hasLost)
+            LOG.warn(
+                    "the log of queue {} has lost the messages from offset {} to {}",
+                    queue.name(),
+                    report.from(),
+                    known.end());
+        else trim(local, view, known.start());
+        boolean hasNews = hasLost || (report.to() > known.end() && !known.isFull());
+        return hasNews || isReportDue(view) ? send(report) : awaitRecords(local, view, known);
+    }
+
+    private boolean isReportDue(PartitionView view) {
+        Position known = keeper;
+        boolean needsKeeper = view.logStartOffset() < view.logEndOffset()
+                || (known != null && known.start() < known.end())
+                || queue.options().unusedMillis() != QueueOptions.NONE;
+        return needsKeeper && SteadyTime.millis() - reportedMillis >= intervalMillis();
+    }
+
+    private CompletionStage<Void> send(LogReport report) {
+        reportedMillis = SteadyTime.millis();
+        return context.keepers()
+                .ask(queue.id(), new KeeperRequest.Report(report))
+                .thenAccept(reply -> {
+                    keeper = (Position) reply;
+                    pause = PAUSE_MIN;
+                });
+    }
+
+    /** Called only after the keeper's position was checked against the log, or it could delete messages that the keeper never saw. */
+    private void trim(LocalPartition local, PartitionView view, long start) {
+        long below = Math.min(start, view.highWatermark());
+        long now = SteadyTime.millis();
+        if (below <= view.logStartOffset() || now - trimmedMillis < intervalMillis()) return;
+        trimmedMillis = now;
+        local.actor().tell(new PartitionCommand.DeleteRecords(below, now + intervalMillis(), deleted -> {}));
+    }
+
+    private CompletionStage<Void> awaitRecords(LocalPartition local, PartitionView view, Position known) {
+        CompletableFuture<Void> woken = new CompletableFuture<>();
+        PendingFetch wait = new PendingFetch(1, () -> woken.complete(null));
+        if (!known.isFull()) wait.awaitCommitted(local, view);
+        return woken.completeOnTimeout(null, intervalMillis(), TimeUnit.MILLISECONDS)
+                .thenRun(wait::complete);
+    }
+
+    private CompletionStage<Void> afterFailure(Throwable failure) {
+        LOG.debug(
+                "queue {} cannot report to its keeper now: {}",
+                queue.name(),
+                GrpcStatuses.refusal(failure).message());
+        return backOff();
+    }
+
+    private CompletionStage<Void> backOff() {
+        Duration present = pause;
+        pause = present.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? present.multipliedBy(2) : PAUSE_MAX;
+        return context.after(present);
+    }
+
+    private long intervalMillis() {
+        return context.settings().reportInterval().toMillis();
+    }
+}

@@ -1,0 +1,103 @@
+package akkord.protocol.services.queue.durable;
+
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.BatchReader;
+import akkord.protocol.codec.BatchTooLargeException;
+import akkord.protocol.codec.DamagedBatchException;
+import akkord.protocol.codec.DecodingPermit;
+import akkord.protocol.partition.AbortedBatches;
+import akkord.protocol.partition.LogReader;
+import akkord.protocol.partition.LogSlice;
+import akkord.protocol.partition.PartitionView;
+import akkord.protocol.queue.MessageTerms;
+import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.KeeperReply.Position;
+import akkord.protocol.queue.keeper.LogReport;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the part of a leader's log that the queue's keeper does not know yet, and describes its messages. Blocks. */
+final class LogScan {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogScan.class);
+
+    private static final int SLICE_BYTES_MAX = 1 << 20;
+
+    /** An expiry this far ahead is rounded up to a whole second, so that a second's messages share one timer. */
+    private static final long COARSE_FROM_MILLIS = 60_000;
+
+    private final StoredQueue queue;
+    private final LogReader log;
+    private final int decompressedBytesMax;
+    private final List<Arrival> arrivals = new ArrayList<>();
+
+    private LogScan(StoredQueue queue, LogReader log, int decompressedBytesMax) {
+        this.queue = queue;
+        this.log = log;
+        this.decompressedBytesMax = decompressedBytesMax;
+    }
+
+    static LogReport report(
+            StoredQueue queue, PartitionView view, LogReader log, Position keeper, int decompressedBytesMax)
+            throws IOException {
+        long from = agreedEnd(view, log, keeper);
+        long to = Math.max(from, view.logStartOffset());
+        LogScan scan = new LogScan(queue, log, decompressedBytesMax);
+        if (to < view.lastStableOffset() && !keeper.isFull()) to = scan.read(to, view.lastStableOffset());
+        return new LogReport(
+                view.leaderEpoch(), view.logStartOffset(), keeper.end(), keeper.leaderEpoch(), from, to, scan.arrivals);
+    }
+
+    /**
+     * The offset up to which the keeper's knowledge is true of this log. It is below the keeper's end only if committed records were
+     * lost, in an unclean election or a power failure. The check is that of a follower (KIP-101).
+     */
+    private static long agreedEnd(PartitionView view, LogReader log, Position keeper) {
+        long end = Math.min(keeper.end(), view.logEndOffset());
+        if (keeper.leaderEpoch() >= view.leaderEpoch()) return end;
+        long epochEnd = log.endOffsetForEpoch(keeper.leaderEpoch()).endOffset();
+        return Math.min(end, Math.max(epochEnd, view.logStartOffset()));
+    }
+
+    /** Returns the offset that it has reached. */
+    private long read(long from, long below) throws IOException {
+        try (LogSlice slice = log.read(from, below, SLICE_BYTES_MAX, true);
+                DecodingPermit permit = DecodingPermit.open()) {
+            if (slice.length() == 0) return from;
+            ByteBuffer batches = ByteBuffer.allocate(slice.length());
+            slice.copyTo(batches);
+            AbortedBatches aborted = new AbortedBatches(log, Math.min(below, slice.endOffset()));
+            BatchReader records = new BatchReader(batches.flip(), decompressedBytesMax, aborted::has, permit);
+            try {
+                while (records.next()) {
+                    if (records.offset() < from || records.offset() >= below) continue;
+                    if (arrivals.size() >= LogReport.ARRIVALS_MAX) return records.offset();
+                    Arrival.append(arrivals, records.offset(), terms(records));
+                }
+            } catch (DamagedBatchException | BatchTooLargeException unreadable) {
+                if (!records.isAsWritten())
+                    throw slice.damaged(records.batchStart(), String.valueOf(unreadable.getMessage()))
+                            .onlyInBatchUpTo(RecordBatch.lastOffset(batches, records.batchStart()));
+                LOG.warn(
+                        "queue {} skips the rest of the batch before offset {}, which its producer wrote so that it cannot be read: {}",
+                        queue.name(),
+                        records.nextOffset(),
+                        unreadable.getMessage());
+            }
+            return Math.min(below, records.nextOffset());
+        }
+    }
+
+    private MessageTerms terms(BatchReader record) throws IOException {
+        record.key();
+        record.value();
+        MessageTerms terms = MessageTerms.of(record.headers(), record.timestampMillis(), queue.options());
+        long expires = terms.expiresMillis();
+        if (expires == MessageTerms.NEVER || expires - record.timestampMillis() < COARSE_FROM_MILLIS) return terms;
+        return new MessageTerms(terms.priority(), terms.dueMillis(), (expires + 999) / 1_000 * 1_000);
+    }
+}

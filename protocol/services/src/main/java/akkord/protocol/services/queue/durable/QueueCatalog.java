@@ -1,0 +1,129 @@
+package akkord.protocol.services.queue.durable;
+
+import akkord.protocol.config.TopicName;
+import akkord.protocol.controller.ControllerCommand.DeleteTopics;
+import akkord.protocol.controller.ControllerCommand.TopicRef;
+import akkord.protocol.controller.ControllerCommand.TopicResults;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.common.GrpcStatuses;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Finds, creates and deletes durable queues, which the cluster's metadata lists as topics. Any thread. */
+final class QueueCatalog {
+
+    /** For a batch's header, and the header that a dead letter gains. */
+    private static final int BATCH_SLACK_BYTES = 1 << 20;
+
+    private final DurableContext context;
+
+    /** Saves parsing a definition for each message. */
+    private final Map<String, StoredQueue> byName = new ConcurrentHashMap<>();
+
+    QueueCatalog(DurableContext context) {
+        this.context = context;
+    }
+
+    Optional<StoredQueue> find(String name) {
+        MetadataImage image = context.metadata().image();
+        StoredQueue known = byName.get(name);
+        if (known != null && known.existsIn(image)) return Optional.of(known);
+        Optional<StoredQueue> found = QueueConfig.find(image, name).flatMap(StoredQueue::of);
+        found.ifPresent(queue -> byName.put(name, queue));
+        return found;
+    }
+
+    /** @throws RefusedException there is none */
+    StoredQueue require(String name) {
+        return find(name).orElseThrow(() -> StoredQueue.missing(name));
+    }
+
+    List<StoredQueue> all() {
+        return context.metadata().image().topics().values().stream()
+                .flatMap(topic -> StoredQueue.of(topic).stream())
+                .sorted(Comparator.comparing(StoredQueue::name))
+                .toList();
+    }
+
+    void forgetDeleted(MetadataImage image) {
+        byName.values().removeIf(queue -> !queue.existsIn(image));
+    }
+
+    CompletionStage<StoredQueue> declare(String name, QueueOptions options) {
+        QueueName.refusal(name).ifPresent(QueueCatalog::refuse);
+        if (options.kind() != QueueOptions.Kind.DURABLE || options.autoDelete())
+            throw new RefusedException(
+                    ErrorCode.INVALID_CONFIG, "a durable queue can be neither exclusive nor deleted with its last consumer");
+        QueueConfig wanted = new QueueConfig(name, options);
+        return find(name)
+                .<CompletionStage<StoredQueue>>map(CompletableFuture::completedFuture)
+                .orElseGet(() -> create(wanted))
+                .thenApply(queue -> {
+                    if (queue.options().equals(options)) return queue;
+                    throw new RefusedException(
+                            ErrorCode.TOPIC_ALREADY_EXISTS,
+                            "the queue \"" + name + "\" exists with other options: it has "
+                                    + new QueueConfig(name, queue.options()).text() + ", and the declaration has "
+                                    + wanted.text());
+                });
+    }
+
+    /** Completes when this node knows of the deletion. */
+    CompletionStage<?> delete(TopicId queue) {
+        return context.controller()
+                .<TopicResults>ask(replyTo -> new DeleteTopics(List.of(new TopicRef(null, queue)), replyTo))
+                .thenCompose(results -> {
+                    Refusal why = results.results().get(0).why();
+                    if (why != null && why.code() != ErrorCode.UNKNOWN_TOPIC_ID) refuse(why);
+                    return context.metadata()
+                            .await(
+                                    image -> !image.topicNames().containsKey(queue),
+                                    context.settings().callTimeout());
+                });
+    }
+
+    /** Falls back to the mapped name if the plain one differs from another topic's only in '.' and '_'. */
+    private CompletionStage<StoredQueue> create(QueueConfig queue) {
+        String topic = QueueName.topic(queue.name());
+        return create(queue, topic).exceptionallyCompose(failure -> {
+            boolean collides = GrpcStatuses.cause(failure) instanceof RefusedException refused
+                    && refused.refusal().code() == ErrorCode.INVALID_TOPIC_EXCEPTION
+                    && TopicName.refusal(topic).isEmpty();
+            return collides ? create(queue, QueueName.mapped(queue.name())) : CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private CompletionStage<StoredQueue> create(QueueConfig queue, String topic) {
+        Map<String, String> config = queue.topicConfig();
+        int batchBytesMax = context.settings().messageBytesMax() + BATCH_SLACK_BYTES;
+        config.put("max.message.bytes", Integer.toString(batchBytesMax));
+        config.put(
+                "segment.bytes", Integer.toString(Math.max(context.settings().segmentBytes(), batchBytesMax)));
+        return context.creation().orExisting(topic, 1, config).thenApply(created -> asQueue(created, queue.name()));
+    }
+
+    private static StoredQueue asQueue(TopicImage topic, String name) {
+        return StoredQueue.of(topic)
+                .filter(queue -> queue.name().equals(name))
+                .orElseThrow(() -> new RefusedException(
+                        ErrorCode.TOPIC_ALREADY_EXISTS,
+                        "the topic \"" + topic.name() + "\" exists and is not this queue: choose another name"));
+    }
+
+    private static void refuse(Refusal why) {
+        throw new RefusedException(why);
+    }
+}

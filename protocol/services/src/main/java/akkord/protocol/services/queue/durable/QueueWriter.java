@@ -1,0 +1,163 @@
+package akkord.protocol.services.queue.durable;
+
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.grpc.v1.Header;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.queue.QueueMessage;
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the messages of all connections of this node. Each queue has one write in progress, which keeps the order; the calls that
+ * arrive meanwhile share the next one. Any thread.
+ */
+final class QueueWriter {
+
+    /** A message is held as its values and as part of a batch. */
+    private static final long COPIES = 2;
+
+    /** The objects of a record or header, and its position in the response. */
+    private static final long ELEMENT_BYTES = 200;
+
+    /** A record's size in a batch, beside its contents. */
+    private static final long RECORD_BYTES = 16;
+
+    private final DurableContext context;
+    private final KeeperCalls keepers;
+
+    /** The queues with a write in progress. Guarded by this. */
+    private final Map<TopicId, Deque<Call>> waiting = new HashMap<>();
+
+    private record Call(List<QueueMessage> messages, long bytes, MemoryAccount memory, CompletableFuture<Void> done) {
+
+        void complete(@Nullable Throwable failure) {
+            memory.close();
+            if (failure == null) done.complete(null);
+            else done.completeExceptionally(failure);
+        }
+    }
+
+    QueueWriter(DurableContext context, KeeperCalls keepers) {
+        this.context = context;
+        this.keepers = keepers;
+    }
+
+    /** Messages that do not fit the memory budget are refused as retriable: waiting would let later calls overtake them. */
+    CompletionStage<Void> append(StoredQueue queue, List<QueueMessage> messages) {
+        if (messages.isEmpty()) return CompletableFuture.completedFuture(null);
+        long bytes = 0;
+        long elements = 0;
+        for (QueueMessage message : messages) {
+            bytes += RECORD_BYTES + message.sizeInBytes();
+            elements += 1 + message.headers().size();
+        }
+        MemoryAccount memory = context.memory().open(Pool.IN_FLIGHT);
+        Call call = new Call(List.copyOf(messages), bytes, memory, new CompletableFuture<>());
+        if (!memory.reserve(COPIES * bytes + ELEMENT_BYTES * elements).isDone()) call.complete(MemoryAccount.refusal());
+        else if (enqueue(queue.id(), call)) context.executor().execute(() -> writeNext(queue));
+        return call.done;
+    }
+
+    /** True if the queue had no write in progress. */
+    private synchronized boolean enqueue(TopicId queue, Call call) {
+        boolean isFirst = !waiting.containsKey(queue);
+        waiting.computeIfAbsent(queue, first -> new ArrayDeque<>()).add(call);
+        return isFirst;
+    }
+
+    private synchronized List<Call> takeBatch(TopicId queue) {
+        Deque<Call> calls = waiting.getOrDefault(queue, new ArrayDeque<>(0));
+        List<Call> batch = new ArrayList<>();
+        for (long bytes = 0; !calls.isEmpty(); ) {
+            bytes += calls.peek().bytes;
+            if (!batch.isEmpty() && bytes > context.settings().batchBytes()) break;
+            batch.add(calls.remove());
+        }
+        if (batch.isEmpty()) waiting.remove(queue);
+        return batch;
+    }
+
+    private void writeNext(StoredQueue queue) {
+        List<Call> batch = takeBatch(queue.id());
+        if (batch.isEmpty()) return;
+        room(queue)
+                .thenCompose(room -> write(queue, admit(queue, batch, room)))
+                .whenComplete((written, failure) -> {
+                    Throwable why = failure == null || queue.existsIn(context.metadata().image())
+                            ? failure
+                            : queue.deleted();
+                    for (Call call : batch) call.complete(why == null ? null : GrpcStatuses.cause(why));
+                    context.executor().execute(() -> writeNext(queue));
+                });
+    }
+
+    /** How many more messages the queue accepts. Other nodes may use the same room at the same time. */
+    private CompletionStage<Long> room(StoredQueue queue) {
+        QueueOptions options = queue.options();
+        if (options.lengthMax() == QueueOptions.NONE || options.overflow() != QueueOptions.Overflow.REJECT_PUBLISH)
+            return CompletableFuture.completedFuture(Long.MAX_VALUE);
+        return keepers.count(queue).thenApply(counts -> options.lengthMax() - counts.ready());
+    }
+
+    /** Refuses the calls that do not fit, and returns the others' records. */
+    private static List<NewRecord> admit(StoredQueue queue, List<Call> batch, long room) {
+        List<NewRecord> records = new ArrayList<>(batch.size());
+        for (Call call : batch) {
+            if ((long) records.size() + call.messages.size() <= room)
+                for (QueueMessage message : call.messages) records.add(record(message));
+            else
+                call.complete(new RefusedException(
+                        ErrorCode.POLICY_VIOLATION,
+                        "the queue \"" + queue.name() + "\" is full: it takes "
+                                + queue.options().lengthMax() + " ready messages"));
+        }
+        return records;
+    }
+
+    private CompletionStage<Void> write(StoredQueue queue, List<NewRecord> records) {
+        if (records.isEmpty()) return CompletableFuture.completedFuture(null);
+        if (!queue.existsIn(context.metadata().image())) throw queue.deleted();
+        ProduceRequest request = ProduceRequest.newBuilder()
+                .setTopic(queue.topic())
+                .setPartition(0)
+                .setExistingTopic(true)
+                .setTimeoutMs((int) context.settings().callTimeout().toMillis())
+                .addAllRecords(records)
+                .build();
+        return context.produce().apply(request).thenAccept(response -> {
+            if (response.hasError())
+                throw new RefusedException(
+                        ErrorCode.valueOf(response.getError().getReason()),
+                        response.getError().getMessage());
+        });
+    }
+
+    private static NewRecord record(QueueMessage message) {
+        NewRecord.Builder record = NewRecord.newBuilder().setValue(message.body());
+        ByteString key = message.key();
+        if (key != null) record.setKey(key);
+        for (RecordHeader header : message.headers()) {
+            Header.Builder copy = Header.newBuilder().setName(header.name().toStringUtf8());
+            ByteString value = header.value();
+            if (value != null) copy.setValue(value);
+            record.addHeaders(copy);
+        }
+        return record.build();
+    }
+}

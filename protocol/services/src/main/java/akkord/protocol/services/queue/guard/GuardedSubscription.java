@@ -1,0 +1,119 @@
+package akkord.protocol.services.queue.guard;
+
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.QueueDelivery;
+import akkord.protocol.services.queue.Subscription;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands between a consumer and its door, in both directions. It checks the client's right before each delivery and at an interval, and
+ * delays deliveries above the client's quota. Any thread.
+ */
+final class GuardedSubscription implements DeliveryListener, Subscription {
+
+    private final QueueGuard guard;
+    private final String queue;
+    private final DeliveryListener door;
+    private final CompletableFuture<Subscription> inner = new CompletableFuture<>();
+    private volatile boolean isOver;
+
+    GuardedSubscription(QueueGuard guard, String queue, DeliveryListener door) {
+        this.guard = guard;
+        this.queue = queue;
+        this.door = door;
+    }
+
+    Subscription started(Subscription subscription) {
+        inner.complete(subscription);
+        if (guard.isRestricted()) checkLater();
+        return this;
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    /** Stops the checks of a consumer that has not started, or has ended with its connection. */
+    void markOver() {
+        isOver = true;
+    }
+
+    @Override
+    public synchronized CompletionStage<?> deliver(Subscription from, List<QueueDelivery> deliveries) {
+        inner.complete(from);
+        RuntimeException lost = lostRight();
+        if (lost == null && !isOver) return door.deliver(this, deliveries).thenCombine(count(deliveries), (a, b) -> this);
+        from.settle(deliveries.stream().map(QueueDelivery::id).toList(), Outcome.RELEASE);
+        if (lost != null) cancelled(lost);
+        return from.close();
+    }
+
+    @Override
+    public synchronized void cancelled(Throwable reason) {
+        if (isOver) return;
+        isOver = true;
+        door.cancelled(reason);
+    }
+
+    @Override
+    public CompletionStage<Void> settle(List<Long> ids, Outcome outcome) {
+        return inner.join().settle(ids, outcome);
+    }
+
+    @Override
+    public CompletionStage<Void> prefetch(int prefetch) {
+        return inner.join().prefetch(prefetch);
+    }
+
+    @Override
+    public CompletionStage<Optional<QueueDelivery>> pull() {
+        RuntimeException lost = lostRight();
+        if (lost != null) return CompletableFuture.failedFuture(lost);
+        return inner.join()
+                .pull()
+                .thenCompose(pulled -> count(pulled.stream().toList()).thenApply(paused -> pulled));
+    }
+
+    @Override
+    public CompletionStage<Void> close() {
+        isOver = true;
+        return inner.join().close();
+    }
+
+    private CompletionStage<Void> count(List<QueueDelivery> deliveries) {
+        return guard.use(QuotaKind.CONSUMER_BYTE_RATE, () -> deliveries.stream()
+                .mapToLong(delivery -> delivery.message().sizeInBytes())
+                .sum());
+    }
+
+    private void checkLater() {
+        guard.after(guard.context().recheckInterval().toNanos()).thenRun(() -> {
+            if (isOver) return;
+            RuntimeException lost = lostRight();
+            if (lost == null) checkLater();
+            else {
+                cancelled(lost);
+                inner.join().close();
+            }
+        });
+    }
+
+    /** Writes to the audit log only when the right is gone. */
+    private @Nullable RuntimeException lostRight() {
+        if (!guard.isRestricted()) return null;
+        try {
+            if (!guard.rights("Consume").allows(Operation.READ, QueueGuard.resource(queue)))
+                guard.require("Consume", Operation.READ, queue);
+            return null;
+        } catch (RuntimeException refused) {
+            return refused;
+        }
+    }
+}

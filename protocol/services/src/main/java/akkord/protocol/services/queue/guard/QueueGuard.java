@@ -1,0 +1,56 @@
+package akkord.protocol.services.queue.guard;
+
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
+import akkord.protocol.services.access.GuardContext;
+import akkord.protocol.services.access.Login;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** The rights and quotas of one client. The rights to a queue are those to the topic {@link QueueName#topic}. */
+record QueueGuard(Login login, GuardContext context) {
+
+    /** Whether the client can lose anything, so that its consumers need to be checked again. */
+    boolean isRestricted() {
+        return context.authorizer().isEnabled() || !login.isPermanent();
+    }
+
+    /** @param call for the audit log */
+    Rights rights(String call) {
+        login.verify();
+        return context.authorizer().rights(login.caller(), "Queues/" + call);
+    }
+
+    void require(String call, Operation operation, String queue) {
+        Rights rights = rights(call);
+        if (context.authorizer().isEnabled()) rights.require(operation, resource(queue));
+    }
+
+    /** As for topics, the right on the cluster counts for every queue. */
+    void requireOnQueueOrCluster(String call, Operation operation, String queue) {
+        Rights rights = rights(call);
+        rights.require(operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : resource(queue));
+    }
+
+    /** Counts against a quota, and completes when the client may go on. */
+    CompletionStage<Void> use(QuotaKind kind, LongSupplier amount) {
+        long pauseNanos = context.quotas().concerns(login.caller())
+                ? context.quotas().use(login.caller(), login.clientId(), kind, amount.getAsLong())
+                : 0;
+        return pauseNanos == 0 ? CompletableFuture.completedFuture(null) : after(pauseNanos);
+    }
+
+    CompletionStage<Void> after(long nanos) {
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, context.executor()));
+    }
+
+    static Resource resource(String queue) {
+        return Resource.topic(QueueName.topic(queue));
+    }
+}

@@ -1,0 +1,177 @@
+package akkord.protocol.queue;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.TopicImage;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A durable queue's definition, as its topic's setting {@value #KEY} stores it: the name and the options that differ from their
+ * defaults, in the form of a URL's query. {@code name=orders&ttl-ms=60000} is one.
+ */
+public record QueueConfig(String name, QueueOptions options) {
+
+    public static final String KEY = "akkord.queue";
+
+    /** The topic settings that keep a message until it is settled, and that date it by the leader's clock. */
+    public static final Map<String, String> REQUIRED = Map.of(
+            "cleanup.policy", "delete",
+            "retention.ms", "-1",
+            "retention.bytes", "-1",
+            "akkord.topic.retention.bytes", "-1",
+            "message.timestamp.type", "LogAppendTime");
+
+    private static final int TEXT_CHARS_MAX = 8_192;
+    private static final int PRIORITY_MAX = 255;
+    private static final String ARGUMENT = "argument.";
+
+    /** The queue that a topic stores, if any. */
+    public static Optional<QueueConfig> of(TopicImage topic) {
+        return of(topic.config());
+    }
+
+    /** The queue that these topic settings define; empty if they define none, or a malformed one. */
+    public static Optional<QueueConfig> of(Map<String, String> topicConfig) {
+        String text = topicConfig.get(KEY);
+        try {
+            return text == null ? Optional.empty() : Optional.of(parse(text));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    /** The topic of the durable queue of that name. */
+    public static Optional<TopicImage> find(MetadataImage image, String name) {
+        return stores(image, QueueName.topic(name), name).or(() -> stores(image, QueueName.mapped(name), name));
+    }
+
+    /** The topic on which the creator of a topic with these settings needs WRITE, because dead letters will go there. */
+    public static Optional<String> deadLetterTopic(Map<String, String> topicConfig) {
+        return of(topicConfig)
+                .map(queue -> queue.options.deadLetterQueue())
+                .filter(target -> !target.isEmpty())
+                .map(QueueName::topic);
+    }
+
+    /** Why a topic with these settings cannot exist: INVALID_CONFIG. Empty for a topic that is no queue. */
+    public static Optional<Refusal> refusal(String topic, int partitions, Map<String, String> topicConfig) {
+        String text = topicConfig.get(KEY);
+        if (text == null) return Optional.empty();
+        try {
+            QueueConfig queue = parse(text);
+            require(text.length() <= TEXT_CHARS_MAX, "its definition has more than " + TEXT_CHARS_MAX + " characters");
+            queue.check(topic);
+            require(partitions == 1, "its topic has exactly one partition");
+            new TreeMap<>(REQUIRED)
+                    .forEach((key, value) ->
+                            require(value.equals(topicConfig.get(key)), "its topic needs " + key + "=" + value));
+            return Optional.empty();
+        } catch (IllegalArgumentException wrong) {
+            return Optional.of(new Refusal(
+                    ErrorCode.INVALID_CONFIG, "\"" + topic + "\" cannot be such a queue: " + wrong.getMessage()));
+        }
+    }
+
+    /** The settings of the queue's topic. */
+    public Map<String, String> topicConfig() {
+        Map<String, String> config = new HashMap<>(REQUIRED);
+        config.put(KEY, text());
+        return config;
+    }
+
+    /** The value of {@value #KEY}. */
+    public String text() {
+        Map<String, String> fields = fields(options);
+        fields.entrySet().removeAll(fields(QueueOptions.DURABLE).entrySet());
+        fields.put("name", name);
+        options.arguments().forEach((key, value) -> fields.put(ARGUMENT + key, value));
+        return HeaderTypes.encode(fields);
+    }
+
+    private static Optional<TopicImage> stores(MetadataImage image, String topic, String name) {
+        return image.topic(topic)
+                .filter(found -> of(found).filter(queue -> queue.name.equals(name)).isPresent());
+    }
+
+    private static Map<String, String> fields(QueueOptions options) {
+        Map<String, String> fields = new HashMap<>();
+        fields.put("unused-ms", Long.toString(options.unusedMillis()));
+        fields.put("max-length", Long.toString(options.lengthMax()));
+        fields.put("overflow", word(options.overflow()));
+        fields.put("ttl-ms", Long.toString(options.ttlMillis()));
+        fields.put("max-priority", Integer.toString(options.priorityMax()));
+        fields.put("delivery-limit", Integer.toString(options.deliveryLimit()));
+        fields.put("retry-ms", Long.toString(options.retryMillis()));
+        fields.put("max-retry-ms", Long.toString(options.retryMillisMax()));
+        fields.put("single-active-consumer", Boolean.toString(options.singleActiveConsumer()));
+        fields.put("dead-letter-queue", options.deadLetterQueue());
+        return fields;
+    }
+
+    private static QueueConfig parse(String text) {
+        Map<String, String> fields = HeaderTypes.decode(text);
+        require(fields.size() == text.split("&", -1).length, "its definition is no list of distinct KEY=VALUE pairs");
+        String name = fields.remove("name");
+        if (name == null) throw new IllegalArgumentException("its definition has no name");
+        QueueOptions.Builder options = QueueOptions.builder();
+        Map<String, String> arguments = new HashMap<>();
+        fields.forEach((key, value) -> {
+            if (key.startsWith(ARGUMENT)) arguments.put(key.substring(ARGUMENT.length()), value);
+            else set(options, key, value);
+        });
+        return new QueueConfig(name, options.arguments(arguments).build());
+    }
+
+    private static void set(QueueOptions.Builder options, String key, String value) {
+        long most = MessageHeaders.NUMBER_MAX;
+        switch (key) {
+            case "unused-ms" -> options.unusedMillis(number(key, value, 1, most));
+            case "max-length" -> options.lengthMax(number(key, value, 0, most));
+            case "overflow" -> options.overflow(oneOf(key, value, QueueOptions.Overflow.values()));
+            case "ttl-ms" -> options.ttlMillis(number(key, value, 0, most));
+            case "max-priority" -> options.priorityMax((int) number(key, value, 0, PRIORITY_MAX));
+            case "delivery-limit" -> options.deliveryLimit((int) number(key, value, 1, Integer.MAX_VALUE));
+            case "retry-ms" -> options.retryMillis(number(key, value, 0, most));
+            case "max-retry-ms" -> options.retryMillisMax(number(key, value, 0, most));
+            case "single-active-consumer" -> options.singleActiveConsumer(oneOf(key, value, new Boolean[] {true, false}));
+            case "dead-letter-queue" -> options.deadLetterQueue(value);
+            default -> throw new IllegalArgumentException("there is no option " + key);
+        }
+    }
+
+    private void check(String topic) {
+        Stream.of(name, options.deadLetterQueue().isEmpty() ? name : options.deadLetterQueue())
+                .flatMap(each -> QueueName.refusal(each).stream())
+                .forEach(refusal -> require(false, refusal.message()));
+        require(
+                topic.equals(QueueName.topic(name)) || topic.equals(QueueName.mapped(name)),
+                "the topic of that queue is called " + QueueName.topic(name));
+    }
+
+    private static long number(String key, String value, long least, long most) {
+        long number = value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
+        require(number >= least && number <= most, key + " is " + value + ", expected " + least + " to " + most);
+        return number;
+    }
+
+    private static <T> T oneOf(String key, String value, T[] choices) {
+        for (T choice : choices) if (word(choice).equals(value)) return choice;
+        throw new IllegalArgumentException(key + " is " + value + ", expected one of "
+                + Arrays.stream(choices).map(QueueConfig::word).toList());
+    }
+
+    private static String word(Object choice) {
+        return choice.toString().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static void require(boolean condition, String problem) {
+        if (!condition) throw new IllegalArgumentException(problem);
+    }
+}

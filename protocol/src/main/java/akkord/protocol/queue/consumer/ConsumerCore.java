@@ -1,0 +1,239 @@
+package akkord.protocol.queue.consumer;
+
+import akkord.protocol.offsets.OffsetSet;
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.keeper.KeeperReply.Synced;
+import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.queue.keeper.Settlement;
+import akkord.protocol.queue.keeper.Sync;
+import akkord.protocol.queue.keeper.Sync.Step;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One consumer's side of the protocol with its queue's keeper. It gathers the door's calls into {@link Sync} requests, applies the
+ * prefetch, and hands messages to the door only while its lease rules out that another consumer has them.
+ *
+ * <p>A message is first <em>granted</em>, then <em>being read</em> from the log, and then <em>held</em> by the door. After each call
+ * the shell sends {@link #nextSync} and reads {@link #beginRead}. Times are monotonic. Not thread-safe.
+ *
+ * @param <C> the shell's handle of a call, which comes back when the call is complete
+ */
+public final class ConsumerCore<C> {
+
+    /**
+     * A complete call.
+     *
+     * @param pulled the message that a pull got, which is now held
+     */
+    public record Completion<C>(C call, @Nullable Offer pulled) {}
+
+    private enum Kind {
+        JOIN,
+        SETTLE,
+        PREFETCH,
+        PULL,
+        CLOSE
+    }
+
+    private record Call<C>(Kind kind, Outcome outcome, List<Long> offsets, @Nullable C handle) {}
+
+    private final String id;
+    private final String process;
+    private final boolean exclusive;
+    private final Deque<Call<C>> waiting = new ArrayDeque<>();
+    private final List<Call<C>> sent = new ArrayList<>();
+    private final Deque<Offer> granted = new ArrayDeque<>();
+    private final OffsetSet held = new OffsetSet();
+    private final List<Span> unused = new ArrayList<>();
+    private List<Offer> reading = List.of();
+    private int prefetch;
+    private long number;
+    private long lastGrant;
+    private @Nullable Sync unanswered;
+    private long sentMillis;
+    private long leaseEndMillis = Long.MIN_VALUE;
+    private boolean isClosing;
+    private boolean hasEnded;
+
+    /** @param joined completes when the keeper has accepted the consumer */
+    public ConsumerCore(String id, String process, int prefetch, boolean exclusive, C joined) {
+        this.id = id;
+        this.process = process;
+        this.prefetch = prefetch;
+        this.exclusive = exclusive;
+        enqueue(Kind.JOIN, joined);
+    }
+
+    /** Whether {@link #close} or {@link #end} was called. No further calls are allowed then. */
+    public boolean isClosing() {
+        return isClosing;
+    }
+
+    /** False, and nothing is settled, unless the door holds each of the messages and names it once. */
+    public boolean settle(List<Long> offsets, Outcome outcome, C call) {
+        for (int index = 0; index < offsets.size(); index++) {
+            if (held.remove(offsets.get(index))) continue;
+            offsets.subList(0, index).forEach(held::add);
+            return false;
+        }
+        enqueueSettlement(offsets, outcome, call);
+        return true;
+    }
+
+    public void prefetch(int newPrefetch, C call) {
+        prefetch = newPrefetch;
+        enqueue(Kind.PREFETCH, call);
+    }
+
+    public void pull(C call) {
+        enqueue(Kind.PULL, call);
+    }
+
+    public void close(C call) {
+        isClosing = true;
+        prefetch = 0;
+        enqueue(Kind.CLOSE, call);
+    }
+
+    /** Gives up, after a final refusal. Returns the incomplete calls. */
+    public List<C> end() {
+        isClosing = true;
+        hasEnded = true;
+        unanswered = null;
+        sent.addAll(waiting);
+        List<C> calls = new ArrayList<>();
+        for (Call<C> call : sent) if (call.handle != null) calls.add(call.handle);
+        sent.clear();
+        waiting.clear();
+        return calls;
+    }
+
+    /** The request to send now, if any. The shell repeats it for as long as {@link #awaits} it. */
+    public @Nullable Sync nextSync(long nowMillis) {
+        if (hasEnded || (unanswered != null && unanswered.step() != Step.POLL)) return null;
+        while (!granted.isEmpty() && held.size() + reading.size() + granted.size() > prefetch)
+            Span.append(unused, granted.removeLast().first());
+        boolean hasNews = !waiting.isEmpty() || !unused.isEmpty();
+        if (!hasNews && unanswered != null && (unanswered.room() > 0 || room() == 0)) return null;
+        List<Settlement> settlements = new ArrayList<>();
+        Step step = hasNews ? gather(settlements) : Step.POLL;
+        boolean pulls = !sent.isEmpty() && sent.get(sent.size() - 1).kind == Kind.PULL;
+        int room = step == Step.JOIN ? 0 : pulls ? 1 : room();
+        unanswered = new Sync(
+                id, process, ++number, step, prefetch > 0, exclusive, lastGrant, room, settlements, List.copyOf(unused));
+        unused.clear();
+        sentMillis = nowMillis;
+        return unanswered;
+    }
+
+    public boolean awaits(Sync sync) {
+        return unanswered != null && unanswered.number() == sync.number();
+    }
+
+    /** The reply to a replaced poll is ignored: the keeper repeats its grant. */
+    public List<Completion<C>> answered(Sync sync, Synced reply) {
+        if (!awaits(sync)) return List.of();
+        unanswered = null;
+        hasEnded = sync.step() == Step.LEAVE;
+        leaseEndMillis = sentMillis + reply.leaseMillis();
+        if (reply.grant() > lastGrant) {
+            lastGrant = reply.grant();
+            Offer.addSingly(reply.offers(), granted);
+        }
+        List<Completion<C>> complete = new ArrayList<>(sent.size());
+        for (Call<C> call : sent) {
+            Offer pulled = call.kind == Kind.PULL ? granted.poll() : null;
+            if (pulled != null) held.add(pulled.first());
+            if (call.handle != null) complete.add(new Completion<>(call.handle, pulled));
+        }
+        sent.clear();
+        return complete;
+    }
+
+    /** The messages to read from the log now, in the order of delivery; empty if there are none. One read at a time. */
+    public List<Offer> beginRead(long nowMillis) {
+        if (isClosing || !reading.isEmpty() || granted.isEmpty() || !hasLease(nowMillis)) return List.of();
+        reading = List.copyOf(granted);
+        granted.clear();
+        return reading;
+    }
+
+    /**
+     * Ends the read, and returns the messages that the door gets now. The others stay granted.
+     *
+     * @param count how many of the messages, from the first on, the read has covered
+     * @param exists whether the log has a covered message; if not, its records were deleted
+     */
+    public List<Offer> endRead(int count, LongPredicate exists, long nowMillis) {
+        List<Offer> all = reading;
+        reading = List.of();
+        List<Offer> delivered = new ArrayList<>(count);
+        List<Long> missing = new ArrayList<>();
+        int covered = hasLease(nowMillis) && !isClosing ? count : 0;
+        int next = 0;
+        for (; next < covered && held.size() < prefetch; next++) {
+            Offer offer = all.get(next);
+            if (!exists.test(offer.first())) missing.add(offer.first());
+            else if (held.add(offer.first())) delivered.add(offer);
+        }
+        for (int rest = all.size() - 1; rest >= next; rest--) granted.addFirst(all.get(rest));
+        if (!missing.isEmpty()) enqueueSettlement(missing, Outcome.ACK, null);
+        return delivered;
+    }
+
+    /** Whether no other consumer can have been given this one's messages. */
+    public boolean hasLease(long nowMillis) {
+        return nowMillis < leaseEndMillis;
+    }
+
+    /** Bounds the messages that wait here for a slow client, and that no other consumer can have meanwhile. */
+    private int room() {
+        long waitingHere = (long) granted.size() + reading.size();
+        long room = Math.min(prefetch - held.size(), 2L * Sync.GRANT_MAX) - waitingHere;
+        return (int) Math.max(0, Math.min(Sync.GRANT_MAX, room));
+    }
+
+    /** Moves waiting calls into the next request. A close goes alone, because a repeated one cannot confirm settlements. */
+    private Step gather(List<Settlement> settlements) {
+        int offsets = 0;
+        while (!waiting.isEmpty()) {
+            Call<C> call = waiting.peek();
+            offsets += call.offsets.size();
+            if (!sent.isEmpty() && (call.kind == Kind.CLOSE || offsets > Sync.SETTLED_MAX)) break;
+            sent.add(waiting.remove());
+            if (call.kind == Kind.JOIN) return Step.JOIN;
+            if (call.kind == Kind.PULL) break;
+            if (call.kind == Kind.SETTLE) add(settlements, call);
+            if (call.kind == Kind.CLOSE) {
+                for (Offer offer : reading) Span.append(unused, offer.first());
+                return Step.LEAVE;
+            }
+        }
+        return Step.UPDATE;
+    }
+
+    private void add(List<Settlement> settlements, Call<C> call) {
+        if (settlements.isEmpty() || settlements.get(settlements.size() - 1).outcome() != call.outcome)
+            settlements.add(new Settlement(call.outcome, new ArrayList<>()));
+        List<Span> spans = settlements.get(settlements.size() - 1).offsets();
+        for (long offset : call.offsets) Span.append(spans, offset);
+    }
+
+    private void enqueueSettlement(List<Long> offsets, Outcome outcome, @Nullable C call) {
+        int from = 0;
+        for (; offsets.size() - from > Sync.SETTLED_MAX; from += Sync.SETTLED_MAX)
+            waiting.add(
+                    new Call<>(Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, from + Sync.SETTLED_MAX)), null));
+        waiting.add(new Call<>(Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, offsets.size())), call));
+    }
+
+    private void enqueue(Kind kind, C call) {
+        waiting.add(new Call<>(kind, Outcome.ACK, List.of(), call));
+    }
+}

@@ -1,0 +1,35 @@
+package akkord.protocol.queue.keeper;
+
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.queue.QueueCounts;
+import java.util.List;
+
+/** The replies of a queue's keeper. */
+public sealed interface KeeperReply extends KeeperMessage {
+
+    /** May answer any command. COORDINATOR_NOT_AVAILABLE means that the command can be repeated. */
+    record Refused(Refusal why) implements KeeperReply {}
+
+    /**
+     * @param grant the number of the consumer's latest grant
+     * @param offers the messages of that grant in the order of delivery; empty if the consumer has received it before
+     * @param leaseMillis for how long after the request was sent no other consumer gets this one's messages
+     */
+    record Synced(long grant, List<Offer> offers, long leaseMillis) implements KeeperReply {}
+
+    /**
+     * @param start every message below it is finished, so the log may delete it
+     * @param end the keeper knows the log below it
+     * @param leaderEpoch of the leader that reported last; -1 if none has
+     * @param isFull whether the keeper takes no more reports until some of its timers have fired
+     */
+    record Position(long start, long end, int leaderEpoch, boolean isFull) implements KeeperReply {}
+
+    record Counted(QueueCounts counts) implements KeeperReply {}
+
+    record Purged(long count) implements KeeperReply {}
+
+    record Listed(List<Offer> offers) implements KeeperReply {}
+
+    record Done() implements KeeperReply {}
+}

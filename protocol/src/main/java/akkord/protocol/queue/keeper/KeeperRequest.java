@@ -1,0 +1,44 @@
+package akkord.protocol.queue.keeper;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonSubTypes.Type;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+
+/** The requests to a queue's keeper. Each may be repeated. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+    @Type(value = KeeperRequest.Report.class, name = "report"),
+    @Type(value = KeeperRequest.Consume.class, name = "consume"),
+    @Type(value = KeeperRequest.CatchUp.class, name = "catch-up"),
+    @Type(value = KeeperRequest.Count.class, name = "count"),
+    @Type(value = KeeperRequest.Purge.class, name = "purge"),
+    @Type(value = KeeperRequest.Browse.class, name = "browse"),
+    @Type(value = KeeperRequest.Touch.class, name = "touch"),
+    @Type(value = KeeperRequest.Forget.class, name = "forget")
+})
+public sealed interface KeeperRequest {
+
+    /** Answered with {@link KeeperReply.Position}. */
+    record Report(LogReport report) implements KeeperRequest {}
+
+    /** Answered with {@link KeeperReply.Synced}. */
+    record Consume(Sync sync) implements KeeperRequest {}
+
+    /** Answered with {@link KeeperReply.Done} once the keeper knows the log below {@code end}. */
+    record CatchUp(long end) implements KeeperRequest {}
+
+    /** Answered with {@link KeeperReply.Counted}. */
+    record Count() implements KeeperRequest {}
+
+    /** Removes the ready and delayed messages below {@code end}. Answered with {@link KeeperReply.Purged}. */
+    record Purge(long end) implements KeeperRequest {}
+
+    /** Lists ready messages by offset. Answered with {@link KeeperReply.Listed}. */
+    record Browse(long from, int countMax) implements KeeperRequest {}
+
+    /** Counts as a use of the queue. Answered with {@link KeeperReply.Done}. */
+    record Touch() implements KeeperRequest {}
+
+    /** Deletes the keeper's state, because the queue's topic was deleted. Answered with {@link KeeperReply.Done}. */
+    record Forget() implements KeeperRequest {}
+}

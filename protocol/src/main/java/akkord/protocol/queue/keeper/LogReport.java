@@ -1,0 +1,24 @@
+package akkord.protocol.queue.keeper;
+
+import java.util.List;
+
+/**
+ * What the leader of a queue's partition has found in its log. The keeper takes it only if it is based on the keeper's present
+ * position, so a report may be lost, repeated or late.
+ *
+ * @param basisEnd {@link KeeperReply.Position#end} as the leader knows it; -1 to ask for the position
+ * @param basisEpoch {@link KeeperReply.Position#leaderEpoch} as the leader knows it
+ * @param from where the report begins. Below {@code basisEnd} if the log has lost records that were reported earlier
+ * @param to the offset after the report. Offsets without an arrival hold no message: they are markers, aborted, or deleted
+ */
+public record LogReport(
+        int leaderEpoch, long logStart, long basisEnd, int basisEpoch, long from, long to, List<Arrival> arrivals) {
+
+    /** Keeps a report well below the size of a message between nodes. */
+    public static final int ARRIVALS_MAX = 2_000;
+
+    /** A report that only asks for the keeper's position. */
+    public static LogReport probe(int leaderEpoch) {
+        return new LogReport(leaderEpoch, 0, -1, -1, 0, 0, List.of());
+    }
+}

@@ -1,0 +1,44 @@
+package akkord.protocol.queue.keeper;
+
+import akkord.protocol.offsets.Span;
+import java.util.List;
+
+/**
+ * A consumer's request to the keeper. It settles messages, asks for more, and renews the consumer's lease. A consumer repeats a request
+ * until it is answered, and only then sends the next; a {@link Step#POLL} may be replaced without an answer.
+ *
+ * @param consumer unique in the cluster
+ * @param process the incarnation of the consumer's node
+ * @param number grows with each request, so that the keeper recognizes repeated and late ones
+ * @param listens false for a consumer that only pulls, or has been stopped; it does not count as a consumer of the queue
+ * @param lastGrant the number of the last grant that the consumer has received; 0 at first
+ * @param room how many more messages it wants
+ * @param unused granted messages that the client has not seen, which return without a trace
+ */
+public record Sync(
+        String consumer,
+        String process,
+        long number,
+        Step step,
+        boolean listens,
+        boolean exclusive,
+        long lastGrant,
+        int room,
+        List<Settlement> settlements,
+        List<Span> unused) {
+
+    /** The most messages in one grant. */
+    public static final int GRANT_MAX = 500;
+
+    /** The most offsets that one request settles. */
+    public static final int SETTLED_MAX = 2_000;
+
+    public enum Step {
+        JOIN,
+        /** Waits for messages, at most until the keeper's next check of leases. */
+        POLL,
+        /** Is answered as soon as its changes are durable. */
+        UPDATE,
+        LEAVE
+    }
+}

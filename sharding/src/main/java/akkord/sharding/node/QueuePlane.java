@@ -1,0 +1,109 @@
+package akkord.sharding.node;
+
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import akkord.actors.queue.QueueContext;
+import akkord.actors.queue.QueueSettings;
+import akkord.persistence.journal.ReplicatedJournal;
+import akkord.protocol.controller.ControllerAccess;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.keeper.KeeperAccess;
+import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.queue.durable.DurableQueues;
+import akkord.sharding.group.FirstUse;
+import akkord.sharding.group.GroupWatch;
+import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.queue.KeeperLink;
+import akkord.sharding.queue.KeeperSharding;
+import akkord.sharding.queue.KeeperSweep;
+import com.google.common.base.Suppliers;
+import com.typesafe.config.Config;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keepers of durable queues on this node, and access to those on all nodes. Nothing starts until the metadata has a queue; then it
+ * starts on every node, because the oldest one allocates the shards.
+ */
+final class QueuePlane {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueuePlane.class);
+
+    private final ActorSystem<?> system;
+    private final Config config;
+    private final MetadataCache metadata;
+    private final FirstUse region = new FirstUse(this::startRegion);
+    private final Supplier<KeeperLink> link;
+    private final CompletableFuture<Wiring> wiring = new CompletableFuture<>();
+    private volatile boolean isInUse;
+
+    private record Wiring(ControllerAccess controller, NodeServices services) {}
+
+    QueuePlane(ActorSystem<?> system, Config effective, MetadataCache metadata) {
+        this.system = system;
+        this.config = effective.getConfig("akkord.queue");
+        this.metadata = metadata;
+        this.link = Suppliers.memoize(() -> new KeeperLink(system, config.getDuration("answer-timeout"), region));
+        NodeStop.at(system, Step.CLOSE_PARTITIONS, "queues", this::stop);
+    }
+
+    KeeperAccess access() {
+        return (queue, request) -> link.get().ask(queue, request);
+    }
+
+    void connect(ControllerAccess controller, CompletionStage<NodeServices> services) {
+        services.thenAccept(built -> wiring.complete(new Wiring(controller, built)));
+    }
+
+    /** Called with each image that lists this process. */
+    void imageChanged(MetadataImage image) {
+        if (!isInUse && !hasQueue(image)) return;
+        isInUse = true;
+        region.begin().exceptionally(failure -> {
+            LOG.warn("durable queues cannot be kept here: {}", failure.toString());
+            return null;
+        });
+        queues().thenAccept(DurableQueues::imageChanged);
+    }
+
+    private static boolean hasQueue(MetadataImage image) {
+        for (TopicImage topic : image.topics().values()) if (topic.config().containsKey(QueueConfig.KEY)) return true;
+        return false;
+    }
+
+    private CompletionStage<DurableQueues> queues() {
+        return wiring.thenApply(wired -> wired.services.durableQueues());
+    }
+
+    private void startRegion() {
+        if (CoordinatedShutdown.get(system).getShutdownReason().isPresent())
+            throw new IllegalStateException("the node stops");
+        KeeperSharding.start(
+                system,
+                new QueueContext(QueueSettings.from(config), metadata::image, System::currentTimeMillis, () -> queues()
+                        .thenApply(DurableQueues::chores)));
+        system.systemActorOf(
+                GroupWatch.create(this::sweep, config.getDuration("sweep-interval"), link.get()::nodeLost),
+                "queue-watch",
+                Props.empty());
+    }
+
+    private void sweep() {
+        wiring.thenAcceptAsync(
+                wired -> new KeeperSweep(ReplicatedJournal.get(system)::keptIds, metadata, wired.controller, link.get())
+                        .run(),
+                system.executionContext());
+    }
+
+    private CompletionStage<?> stop() {
+        if (!isInUse || !wiring.isDone()) return CompletableFuture.completedFuture(null);
+        return queues().thenCompose(DurableQueues::stop).thenRun(link.get()::stop);
+    }
+}
