@@ -34,6 +34,9 @@ class LayeringTest {
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
         "akkord.actors.share.core..",
+        "akkord.actors.queue.core..",
+        "akkord.protocol.queue.consumer..",
+        "akkord.protocol.offsets..",
         "akkord.actors.transaction.core..",
         "akkord.actors.balance..",
         "akkord.actors.controller",
@@ -185,6 +188,7 @@ class LayeringTest {
                                 "..services.node",
                                 "..services.client",
                                 "..services.fanout..",
+                                "..services.queue",
                                 "..services.access",
                                 "..services.rights",
                                 "..services.common")))
