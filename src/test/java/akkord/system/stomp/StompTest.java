@@ -375,7 +375,7 @@ class StompTest {
                         .value())
                 .asString()
                 .isEqualTo("7");
-        assertThat(node.run("consume", "written", "--from=beginning", "--max=1", "--output=json")
+        assertThat(node.run("consume", "written", "--from-beginning", "--max=1", "--json")
                         .out())
                 .contains("trace", "a:b\\nc");
         URI stream = URI.create("http://" + node.server() + "/topics/written/stream?from=beginning&format=text");

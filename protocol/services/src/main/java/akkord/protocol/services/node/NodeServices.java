@@ -1,11 +1,5 @@
 package akkord.protocol.services.node;
 
-import java.util.function.Supplier;
-import com.google.common.base.Suppliers;
-import akkord.protocol.services.queue.guard.GuardedQueues;
-import akkord.protocol.services.queue.durable.DurableSettings;
-import akkord.protocol.services.queue.durable.DurableContext;
-import akkord.protocol.services.queue.durable.DurableQueues;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -73,6 +67,10 @@ import akkord.protocol.services.produce.ProducerService;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.queue.durable.DurableContext;
+import akkord.protocol.services.queue.durable.DurableQueues;
+import akkord.protocol.services.queue.durable.DurableSettings;
+import akkord.protocol.services.queue.guard.GuardedQueues;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.security.SecurityService;
 import akkord.protocol.services.topic.TopicContext;
@@ -156,7 +154,8 @@ public final class NodeServices {
         GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients = new Clients(system, client -> new GuardedQueues(durableQueues().open(), client.login(), guards));
+        clients =
+                new Clients(system, client -> new GuardedQueues(durableQueues().open(), client.login(), guards));
     }
 
     /**
