@@ -14,7 +14,6 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Fetch;
-import akkord.protocol.grpc.v1.FetchClient;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
@@ -24,8 +23,6 @@ import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
-import akkord.protocol.services.access.PeerClients;
-import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
@@ -38,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what other nodes lead from those nodes, and what this node leads here; a client sees one answer, one stream. */
@@ -51,21 +49,24 @@ public final class RemoteFetch implements Fetch {
     private final FetchSettings settings;
     private final MemoryBudget memory;
     private final Fetch here;
-    private final PeerClients<FetchClient> peers;
+    private final Function<NodeImage, Fetch> peers;
 
     /** One node's share of a request. @param leader null: this node */
     private record Part(@Nullable NodeImage leader, Fetch node, FetchRequest request) {}
 
-    public RemoteFetch(PeerPorts ports, MetadataCache metadata, LocalLeaders led, FetchSettings settings) {
-        ActorSystem<?> system = ports.system();
+    /** @param peers the fetch service of another node */
+    public RemoteFetch(
+            ActorSystem<?> system,
+            Function<NodeImage, Fetch> peers,
+            MetadataCache metadata,
+            LocalLeaders led,
+            FetchSettings settings) {
         this.watch = new LeaderWatch(metadata, led, system.executionContext());
         this.led = led;
         this.settings = settings;
         this.memory = NodeMemory.of(system);
         this.here = new LocalFetch(system, led, settings);
-        // No size limit: the leader limits its responses, as for its own clients.
-        this.peers = new PeerClients<>(
-                ports, FetchClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
+        this.peers = peers;
     }
 
     @Override
@@ -284,8 +285,8 @@ public final class RemoteFetch implements Fetch {
         // A request without partitions is for this node to refuse.
         if (byNode.isEmpty()) return List.of(new Part(null, here, request));
         List<Part> parts = new ArrayList<>();
-        byNode.forEach((leader, share) -> parts.add(
-                new Part(leader.orElse(null), leader.<Fetch>map(peers::of).orElse(here), share.build())));
+        byNode.forEach((leader, share) ->
+                parts.add(new Part(leader.orElse(null), leader.map(peers).orElse(here), share.build())));
         return parts;
     }
 
