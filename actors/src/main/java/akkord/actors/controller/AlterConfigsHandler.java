@@ -114,7 +114,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
             refuseIfInvalid(TopicConfigSchema.validate(settings));
-            QueueTopics.checkChange(topic, topic.partitions().size(), settings);
+            QueueTopics.check(state, name, topic.partitions().size(), settings);
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
         }

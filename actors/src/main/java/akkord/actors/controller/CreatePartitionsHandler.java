@@ -50,7 +50,7 @@ final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, 
         if (repeated.contains(more.topic()))
             throw refuse(
                     ErrorCode.INVALID_REQUEST, "topic " + more.topic() + " is named more than once in the request");
-        QueueTopics.checkChange(topic, more.total(), topic.config());
+        QueueTopics.check(state, topic.name(), more.total(), topic.config());
         int present = topic.partitions().size();
         if (more.total() <= present)
             throw refuse(

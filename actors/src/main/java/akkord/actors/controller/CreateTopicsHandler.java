@@ -75,7 +75,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                 throw new RefusedException(refusal);
             });
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);
-            QueueTopics.checkNew(state, topic.name(), replicas.size(), topic.config());
+            QueueTopics.check(state, topic.name(), replicas.size(), topic.config());
             Set<Integer> live = state.liveNodes();
             List<PartitionImage> partitions = replicas.stream()
                     .map(nodes -> Leadership.first(nodes, live)

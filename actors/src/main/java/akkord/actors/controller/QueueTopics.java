@@ -14,19 +14,17 @@ final class QueueTopics {
 
     private QueueTopics() {}
 
-    static void checkNew(ControllerState state, String topic, int partitions, Map<String, String> config) {
+    /** Checks a topic as it would be after its creation or a change. */
+    static void check(ControllerState state, String topic, int partitions, Map<String, String> config) {
+        TopicImage before = state.topics().get(topic);
+        String defined = before == null ? null : before.config().get(QueueConfig.KEY);
+        if (defined != null && !defined.equals(config.get(QueueConfig.KEY)))
+            refuse(new Refusal(
+                    ErrorCode.INVALID_CONFIG,
+                    QueueConfig.KEY + " of topic " + topic + " cannot change: create another queue"));
         if (!config.containsKey(QueueConfig.KEY)) return;
         Feature.QUEUES.refusalAt(state.featureLevel()).ifPresent(QueueTopics::refuse);
         QueueConfig.refusal(topic, partitions, config).ifPresent(QueueTopics::refuse);
-    }
-
-    static void checkChange(TopicImage topic, int partitions, Map<String, String> config) {
-        if (!Objects.equals(topic.config().get(QueueConfig.KEY), config.get(QueueConfig.KEY)))
-            refuse(new Refusal(
-                    ErrorCode.INVALID_CONFIG,
-                    QueueConfig.KEY + " of topic " + topic.name() + " cannot change: create another queue"));
-        if (config.containsKey(QueueConfig.KEY))
-            QueueConfig.refusal(topic.name(), partitions, config).ifPresent(QueueTopics::refuse);
     }
 
     private static void refuse(Refusal why) {

@@ -119,7 +119,7 @@ public final class ConsumerCore<C> {
         if (hasEnded || (unanswered != null && unanswered.step() != Step.POLL)) return null;
         while (!granted.isEmpty() && held.size() + reading.size() + granted.size() > prefetch)
             Span.append(unused, granted.removeLast().first());
-        boolean hasNews = !waiting.isEmpty() || !unused.isEmpty();
+        boolean hasNews = !waiting.isEmpty() || !unused.isEmpty() || (!granted.isEmpty() && !hasLease(nowMillis));
         if (!hasNews && unanswered != null && (unanswered.room() > 0 || room() == 0)) return null;
         List<Settlement> settlements = new ArrayList<>();
         Step step = hasNews ? gather(settlements) : Step.POLL;
@@ -137,7 +137,7 @@ public final class ConsumerCore<C> {
     }
 
     /** The reply to a replaced poll is ignored: the keeper repeats its grant. */
-    public List<Completion<C>> answered(Sync sync, Synced reply) {
+    public List<Completion<C>> answered(Sync sync, Synced reply, long nowMillis) {
         if (!awaits(sync)) return List.of();
         unanswered = null;
         hasEnded = sync.step() == Step.LEAVE;
@@ -148,6 +148,10 @@ public final class ConsumerCore<C> {
         }
         List<Completion<C>> complete = new ArrayList<>(sent.size());
         for (Call<C> call : sent) {
+            if (call.kind == Kind.PULL && !hasLease(nowMillis)) {
+                waiting.addFirst(call);
+                continue;
+            }
             Offer pulled = call.kind == Kind.PULL ? granted.poll() : null;
             if (pulled != null) held.add(pulled.first());
             if (call.handle != null) complete.add(new Completion<>(call.handle, pulled));

@@ -1,5 +1,6 @@
 package akkord.protocol.services.node;
 
+import akkord.protocol.backup.BackupHolds;
 import java.util.function.Supplier;
 import com.google.common.base.Suppliers;
 import akkord.protocol.services.queue.guard.GuardedQueues;
@@ -221,6 +222,7 @@ public final class NodeServices {
                 fetch,
                 produce::produceNumbered,
                 NodeMemory.of(system),
+                BackupHolds.of(system),
                 system.executionContext(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
                 DurableSettings.from(

@@ -1,5 +1,6 @@
 package akkord.protocol.services.rights;
 
+import akkord.protocol.security.Rights;
 import static akkord.protocol.security.Operation.ALTER;
 import static akkord.protocol.security.Operation.ALTER_CONFIGS;
 import static akkord.protocol.security.Operation.DELETE;
@@ -79,6 +80,7 @@ public final class MethodRights {
                     .mutates((DeleteTopicRequest in, PartitionCounts counts) -> counts.deleted(in.getName())),
             row("Topics/AlterConfig")
                     .needs(ALTER_CONFIGS, TOPIC, AlterTopicConfigRequest::getName)
+                    .checks((Rights rights, AlterTopicConfigRequest in) -> RequestChecks.deadLetterQueue(rights, in.getSetMap()))
                     .shows(VisibleParts::alteredTopic),
             row("Topics/AddPartitions")
                     .needs(ALTER, TOPIC, AddPartitionsRequest::getName)

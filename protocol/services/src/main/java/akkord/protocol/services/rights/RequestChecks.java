@@ -1,5 +1,6 @@
 package akkord.protocol.services.rights;
 
+import java.util.Map;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.grpc.v1.AcknowledgedRange;
 import akkord.protocol.grpc.v1.ConsumeRequest;
@@ -46,7 +47,12 @@ final class RequestChecks {
 
     static void createTopic(Rights rights, CreateTopicRequest request) {
         onTopicOrCluster(rights, Operation.CREATE, request.getName());
-        QueueConfig.deadLetterTopic(request.getConfigMap())
+        deadLetterQueue(rights, request.getConfigMap());
+    }
+
+    /** Nodes will write a queue's dead letters on behalf of the caller who defines it. */
+    static void deadLetterQueue(Rights rights, Map<String, String> topicConfig) {
+        QueueConfig.deadLetterTopic(topicConfig)
                 .ifPresent(topic -> rights.require(Operation.WRITE, Resource.topic(topic)));
     }
 

@@ -1,5 +1,7 @@
 package akkord.protocol.door.kafka.rights;
 
+import java.util.Map;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.door.kafka.connection.Call;
@@ -85,6 +87,20 @@ final class Inspection {
         if (known == null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "there is no topic with this id");
         if (rights().authorize(needed, Resource.topic(known))) return null;
         return Rights.refusal(needed, Resource.topic(id.equals(Uuid.ZERO_UUID) ? name : "with id " + id));
+    }
+
+    /** Checks the dead-letter queue that these topic settings name, if any. Null: allowed. */
+    <S> @Nullable Refusal deadLetterQueueRefusal(
+            Operation needed, Collection<S> settings, Function<S, String> name, Function<S, @Nullable String> value) {
+        for (S setting : settings) {
+            String text = name.apply(setting).equals(QueueConfig.KEY) ? value.apply(setting) : null;
+            if (text == null) continue;
+            Refusal why = QueueConfig.deadLetterTopic(Map.of(QueueConfig.KEY, text))
+                    .map(topic -> refusal(needed, Resource.topic(topic)))
+                    .orElse(null);
+            if (why != null) return why;
+        }
+        return null;
     }
 
     @Nullable

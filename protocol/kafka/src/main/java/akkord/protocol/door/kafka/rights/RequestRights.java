@@ -72,6 +72,7 @@ public final class RequestRights {
             row(
                     ApiKeys.CREATE_TOPICS,
                     clusterOr(CREATE, each(CREATE, TopicGuards::create))
+                            .and(each(WRITE, TopicGuards::deadLetterQueues))
                             .and(shown(DESCRIBE_CONFIGS, TopicGuards::created))),
             row(ApiKeys.DELETE_TOPICS, clusterOr(DELETE, each(DELETE, TopicGuards::delete))),
             row(ApiKeys.CREATE_PARTITIONS, each(ALTER, TopicGuards::grow)),

@@ -1,5 +1,7 @@
 package akkord.protocol.door.kafka.rights;
 
+import java.util.function.Function;
+import java.util.Collection;
 import static akkord.protocol.door.kafka.rights.Inspection.only;
 import static akkord.protocol.door.kafka.rights.Inspection.take;
 import static akkord.protocol.door.kafka.rights.Inspection.with;
@@ -62,9 +64,9 @@ final class SettingGuards {
                         inspection,
                         needed,
                         resource(part.resourceType(), part.resourceName()),
-                        part.configs().stream()
-                                .filter(config -> config.name().equals(DEAD_LETTER_TOPIC))
-                                .map(config -> config.value())));
+                        part.configs(),
+                        config -> config.name(),
+                        config -> config.value()));
         inspection.amend(
                 AlterConfigsResponseData.class,
                 response -> response.setResponses(with(
@@ -84,9 +86,9 @@ final class SettingGuards {
                         inspection,
                         needed,
                         resource(part.resourceType(), part.resourceName()),
-                        part.configs().stream()
-                                .filter(config -> config.name().equals(DEAD_LETTER_TOPIC))
-                                .map(config -> config.value())));
+                        part.configs(),
+                        config -> config.name(),
+                        config -> config.value()));
         inspection.amend(
                 IncrementalAlterConfigsResponseData.class,
                 response -> response.setResponses(with(
@@ -113,10 +115,19 @@ final class SettingGuards {
      * Setting a dead-letter topic also needs the rights to write and create it, because nodes do so on the caller's
      * behalf.
      */
-    private static @Nullable Refusal changeRefusal(
-            Inspection inspection, Operation needed, Resource resource, Stream<String> deadLetterTopics) {
+    private static <S> @Nullable Refusal changeRefusal(
+            Inspection inspection,
+            Operation needed,
+            Resource resource,
+            Collection<S> settings,
+            Function<S, String> key,
+            Function<S, String> value) {
         Refusal why = inspection.refusal(needed, resource);
+        if (why == null) why = inspection.deadLetterQueueRefusal(WRITE, settings, key, value);
         if (why != null) return why;
+        Stream<String> deadLetterTopics = settings.stream()
+                .filter(setting -> key.apply(setting).equals(DEAD_LETTER_TOPIC))
+                .map(value);
         for (String name : deadLetterTopics.filter(SettingGuards::isSet).toList()) {
             // as ConfigType reads it: strip() would keep control characters, and so check another name
             Resource topic = Resource.topic(name.trim());

@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.rights;
 
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import java.util.Map;
 import akkord.protocol.queue.QueueConfig;
 import static akkord.protocol.door.kafka.rights.Inspection.TOPIC_DENIED;
@@ -36,7 +37,10 @@ final class TopicGuards {
     private TopicGuards() {}
 
     static void create(Inspection inspection, Operation needed, CreateTopicsRequestData request) {
-        var denied = take(request.topics(), topic -> creationRefusal(inspection, needed, topic));
+        refuseCreation(inspection, inspection.takeTopics(needed, request.topics(), CreatableTopic::name));
+    }
+
+    private static void refuseCreation(Inspection inspection, List<Inspection.Denied<CreatableTopic>> denied) {
         inspection.amend(CreateTopicsResponseData.class, response -> {
             for (var topic : denied)
                 response.topics()
@@ -47,15 +51,14 @@ final class TopicGuards {
         });
     }
 
-    /** A queue with a dead-letter queue also needs the right to write there. */
-    private static @Nullable Refusal creationRefusal(Inspection inspection, Operation needed, CreatableTopic topic) {
-        Refusal why = inspection.refusal(needed, Resource.topic(topic.name()));
-        for (var setting : topic.configs())
-            if (why == null && setting.name().equals(QueueConfig.KEY) && setting.value() != null)
-                why = QueueConfig.deadLetterTopic(Map.of(QueueConfig.KEY, setting.value()))
-                        .map(target -> inspection.refusal(Operation.WRITE, Resource.topic(target)))
-                        .orElse(null);
-        return why;
+    /** A queue with a dead-letter queue needs the right to write there, even for a caller who may create every topic. */
+    static void deadLetterQueues(Inspection inspection, Operation needed, CreateTopicsRequestData request) {
+        refuseCreation(
+                inspection,
+                take(
+                        request.topics(),
+                        topic -> inspection.deadLetterQueueRefusal(
+                                needed, topic.configs(), CreatableTopicConfig::name, CreatableTopicConfig::value)));
     }
 
     /** Hides details that the caller may not see: a new topic's settings, and the topic that a name collides with. */

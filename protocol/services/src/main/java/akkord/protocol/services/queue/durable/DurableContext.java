@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -33,6 +34,7 @@ public record DurableContext(
         Fetch fetch,
         Function<ProduceRequest, CompletionStage<ProduceResponse>> produce,
         MemoryBudget memory,
+        BackupHolds backups,
         Executor executor,
         Executor blocking,
         DurableSettings settings) {

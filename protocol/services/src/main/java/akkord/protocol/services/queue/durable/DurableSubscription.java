@@ -174,7 +174,7 @@ final class DurableSubscription implements Subscription {
                 .whenComplete((reply, failure) -> run(() -> {
                     if (failure != null) onUnanswered(sync, firstSentMillis, GrpcStatuses.cause(failure));
                     else
-                        for (var complete : core.answered(sync, (KeeperReply.Synced) reply))
+                        for (var complete : core.answered(sync, (KeeperReply.Synced) reply, SteadyTime.millis()))
                             complete.call().complete(Optional.ofNullable(complete.pulled()));
                 }));
     }

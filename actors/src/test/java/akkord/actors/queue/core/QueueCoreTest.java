@@ -1,0 +1,239 @@
+package akkord.actors.queue.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.MessageTerms;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.KeeperReply;
+import akkord.protocol.queue.keeper.KeeperReply.Position;
+import akkord.protocol.queue.keeper.KeeperRequest;
+import akkord.protocol.queue.keeper.LogReport;
+import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.queue.keeper.Settlement;
+import akkord.protocol.queue.keeper.Sync;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The rules that the simulation's promises do not cover: order, turns, bounds, and a log that loses records. */
+class QueueCoreTest {
+
+    private static final long NEVER = MessageTerms.NEVER;
+
+    private final Set<String> endedProcesses = new HashSet<>();
+    private final List<QueueEffect> chores = new ArrayList<>();
+    private QueueCore core;
+    private Position position = new Position(0, 0, -1, false);
+    private long now = 1_000;
+
+    @Test
+    void consumersWithRoomGetMessagesInTurn() {
+        start(QueueOptions.DURABLE);
+        List<Worker> workers = List.of(new Worker("a"), new Worker("b"), new Worker("c"));
+        for (int message = 0; message < 6; message++) {
+            workers.forEach(worker -> worker.poll(10));
+            arrive(1, 0, 0, NEVER);
+        }
+        assertThat(workers).map(worker -> worker.got).containsExactly(List.of(0L, 3L), List.of(1L, 4L), List.of(2L, 5L));
+    }
+
+    @Test
+    void aRequeuedMessageComesBeforeLaterOnesAndAfterHigherPriorities() {
+        start(QueueOptions.builder().priorityMax(5).build());
+        Worker worker = new Worker("a");
+        arrive(3, 0, 0, NEVER);
+        worker.poll(1);
+        worker.settle(0, Outcome.REQUEUE);
+        arrive(1, 5, 0, NEVER);
+        worker.poll(10);
+        assertThat(worker.got).containsExactly(0L, 3L, 0L, 1L, 2L);
+    }
+
+    @Test
+    void thePauseBeforeARetryDoublesUpToItsMaximum() {
+        start(QueueOptions.builder().retryMillis(100).retryMillisMax(500).build());
+        Worker worker = new Worker("a");
+        arrive(1, 0, 0, NEVER);
+        List<Long> pauses = new ArrayList<>();
+        for (int failure = 0; failure < 5; failure++) {
+            worker.poll(1);
+            worker.settle(0, Outcome.REQUEUE);
+            pauses.add(core.nextDeadlineMillis() - now);
+            now = core.nextDeadlineMillis();
+        }
+        assertThat(pauses).containsExactly(100L, 200L, 400L, 500L, 500L);
+    }
+
+    @Test
+    void aHeldMessageThatExpiresDiesOnlyIfItReturns() {
+        start(QueueOptions.DURABLE);
+        Worker worker = new Worker("a");
+        arrive(3, 0, 0, now + 100);
+        worker.poll(2);
+        now += 100;
+        worker.settle(0, Outcome.ACK);
+        worker.settle(1, Outcome.RELEASE);
+        worker.poll(10);
+        assertThat(worker.got).containsExactly(0L, 1L);
+        assertThat(counts()).extracting(QueueCounts::acknowledgedTotal, QueueCounts::deadTotal).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void aSilentConsumerKeepsItsMessagesForTheWholeLeaseUnlessItsProcessHasEnded() {
+        start(QueueOptions.DURABLE);
+        arrive(2, 0, 0, NEVER);
+        new Worker("silent").poll(1);
+        new Worker("restarted").poll(1);
+        endedProcesses.add("restarted");
+        for (int tick = 0; tick < QueueLimits.LEASE_TICKS; tick++) core.tick(now);
+        assertThat(counts().held()).isEqualTo(1);
+        core.tick(now);
+        assertThat(counts().held()).isZero();
+    }
+
+    @Test
+    void offsetsThatTheLogHasLostAreFreeForOtherMessages() {
+        start(QueueOptions.DURABLE);
+        arrive(2, 0, 0, NEVER);
+        arrive(2, 0, 0, now + 100);
+        Worker worker = new Worker("a");
+        worker.poll(3);
+
+        report(new LogReport(1, 0, 4, 0, 2, 4, List.of(new Arrival(2, 2, 0, 0, NEVER))));
+        now += 100;
+
+        worker.settle(2, Outcome.ACK);
+        assertThat(worker.refusal).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(counts().ready()).isEqualTo(4);
+    }
+
+    @Test
+    void aReplacedLeaderCannotReport() {
+        start(QueueOptions.DURABLE);
+        report(new LogReport(3, 0, 0, -1, 0, 2, List.of(new Arrival(0, 2, 0, 0, NEVER))));
+        report(new LogReport(2, 0, 2, 3, 0, 0, List.of()));
+        assertThat(position).isEqualTo(new Position(0, 2, 3, false));
+    }
+
+    @Test
+    void recordsThatWereDeletedFromTheLogAreNoLongerCounted() {
+        start(QueueOptions.DURABLE);
+        arrive(10, 0, 0, NEVER);
+        report(new LogReport(0, 7, 10, 0, 10, 10, List.of()));
+        assertThat(counts().ready()).isEqualTo(3);
+    }
+
+    @Test
+    void anUnusedQueueIsDeletedButNotWhileItHasAConsumer() {
+        start(QueueOptions.builder().unusedMillis(5_000).build());
+        Worker worker = new Worker("a");
+        now += 5_000;
+        core.tick(now);
+        worker.send(Sync.Step.LEAVE, 0, List.of());
+        now += 4_999;
+        core.tick(now);
+        decide();
+        assertThat(chores).isEmpty();
+        core.tick(++now);
+        decide();
+        assertThat(chores).containsExactly(new QueueEffect.DeleteQueue());
+    }
+
+    @Test
+    void aMillionDelaysAndTenMillionMessagesTakeLessThanTenMegabytesAndTheLimitStopsMore() {
+        start(QueueOptions.DURABLE);
+        arrive(10_000_000, 0, 0, NEVER);
+        Random random = new Random(1);
+        while (!position.isFull()) {
+            List<Arrival> arrivals = new ArrayList<>();
+            for (int index = 0; index < LogReport.ARRIVALS_MAX; index++)
+                arrivals.add(new Arrival(position.end() + index, 1, 0, now + 1 + random.nextInt(1 << 30), NEVER));
+            report(next(arrivals.size(), arrivals));
+        }
+        arrive(1, 0, now + 1, NEVER);
+
+        assertThat(counts().delayed()).isBetween(1_000_000L, 1_002_000L).isEven();
+        QueueSnapshot.StoredBacklog stored = core.snapshot().backlog();
+        assertThat(stored.open().length + stored.dueTimes().stream().mapToLong(chunk -> chunk.length + 24).sum())
+                .isLessThan(10_000_000);
+    }
+
+    private void start(QueueOptions options) {
+        core = new QueueCore(new QueueLimits(10, 1_000_000, 15_000, 100, 1_000), endedProcesses::contains, now);
+        core.configure(options, now);
+    }
+
+    private void arrive(long count, int priority, long dueMillis, long expiresMillis) {
+        report(next(count, List.of(new Arrival(position.end(), count, priority, dueMillis, expiresMillis))));
+    }
+
+    private LogReport next(long count, List<Arrival> arrivals) {
+        return new LogReport(0, 0, position.end(), position.leaderEpoch(), position.end(), position.end() + count, arrivals);
+    }
+
+    private void report(LogReport report) {
+        position = (Position) ask(new KeeperRequest.Report(report));
+    }
+
+    private QueueCounts counts() {
+        return ((KeeperReply.Counted) ask(new KeeperRequest.Count())).counts();
+    }
+
+    private KeeperReply ask(KeeperRequest request) {
+        List<KeeperReply> replies = new ArrayList<>();
+        core.handle(request, replies::add, now);
+        decide();
+        return replies.get(0);
+    }
+
+    private void decide() {
+        for (QueueEffect effect : core.decide(now).effects()) {
+            if (effect instanceof QueueEffect.Answer answer) answer.to().accept(answer.reply());
+            else chores.add(effect);
+        }
+    }
+
+    private final class Worker {
+        final String id;
+        final List<Long> got = new ArrayList<>();
+        ErrorCode refusal;
+        long number;
+        long lastGrant;
+
+        Worker(String id) {
+            this.id = id;
+            send(Sync.Step.JOIN, 0, List.of());
+        }
+
+        void poll(int room) {
+            send(Sync.Step.POLL, room, List.of());
+        }
+
+        void settle(long offset, Outcome outcome) {
+            send(Sync.Step.UPDATE, 0, List.of(new Settlement(outcome, List.of(new Span(offset, 1)))));
+        }
+
+        void send(Sync.Step step, int room, List<Settlement> settlements) {
+            Sync sync = new Sync(id, id, ++number, step, true, false, lastGrant, room, settlements, List.of());
+            core.handle(new KeeperRequest.Consume(sync), this::onReply, now);
+            decide();
+        }
+
+        private void onReply(KeeperReply reply) {
+            if (reply instanceof KeeperReply.Synced synced) {
+                lastGrant = synced.grant();
+                List<Offer> offers = new ArrayList<>();
+                Offer.addSingly(synced.offers(), offers);
+                offers.forEach(offer -> got.add(offer.first()));
+            } else refusal = ((KeeperReply.Refused) reply).why().code();
+        }
+    }
+}

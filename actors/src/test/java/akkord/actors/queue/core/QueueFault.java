@@ -1,0 +1,20 @@
+package akkord.actors.queue.core;
+
+/** A planted bug that the simulation must find. */
+enum QueueFault {
+    NONE,
+    /** The keeper sends its replies before the journal has its events. */
+    ANSWERS_BEFORE_THE_WRITE,
+    /** The journal leaves out the deliveries, as it does for share groups. */
+    FORGETS_GRANTS,
+    /** The keeper takes a repeated request for a new one. */
+    REPEATS_REQUESTS,
+    /** A consumer delivers although its lease has ended. */
+    IGNORES_THE_LEASE,
+    /** The keeper takes a late report of the log for a new one. */
+    TAKES_LATE_REPORTS,
+    SNAPSHOT_LOSES_DUE_TIMES,
+    SNAPSHOT_LOSES_MARKS,
+    /** The keeper's clock is ahead. */
+    FIRES_EARLY
+}

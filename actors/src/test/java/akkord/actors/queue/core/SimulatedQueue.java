@@ -1,0 +1,254 @@
+package akkord.actors.queue.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.actors.queue.core.QueueSnapshot.StoredBacklog;
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.MessageTerms;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.KeeperReply;
+import akkord.protocol.queue.keeper.KeeperRequest;
+import akkord.protocol.queue.keeper.LogReport;
+import akkord.protocol.queue.keeper.Sync;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * One history of a queue: a log, its leader's reports, a keeper that dies before and after its writes, consumers, and a network that
+ * loses, repeats and reorders. Then the faults stop, and every message must come to an end.
+ */
+final class SimulatedQueue {
+
+    static final int LEASE_MILLIS = 2_000;
+
+    private static final int FAULTY_STEPS = 3_000;
+    private static final int HEALED_STEPS_MAX = 30_000;
+    private static final QueueLimits LIMITS = new QueueLimits(100, 10_000, LEASE_MILLIS, 5, 100);
+
+    final Random random;
+    final QueueFault fault;
+    final QueueFacts facts;
+    final Set<String> endedProcesses = new HashSet<>();
+    long now = 1_000_000;
+    boolean isHealed;
+    long failovers;
+
+    private final QueueOptions options;
+
+    /** By offset; null for a marker. */
+    private final List<MessageTerms> log = new ArrayList<>();
+
+    private final List<Runnable> network = new ArrayList<>();
+    private final List<SimulatedConsumer> consumers = new ArrayList<>();
+    private final List<QueueEvent> journal = new ArrayList<>();
+    private QueueSnapshot snapshot;
+    private QueueCore keeper;
+    private KeeperReply.Position reported = new KeeperReply.Position(0, -1, -1, false);
+    private long logStart;
+    private long nextTickMillis;
+    private int names;
+    private long numbers;
+
+    SimulatedQueue(long seed, QueueFault fault) {
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+        this.fault = fault;
+        this.options = QueueOptions.builder()
+                .deadLetterQueue("dead")
+                .priorityMax(3 * random.nextInt(2))
+                .deliveryLimit(random.nextBoolean() ? 3 : QueueOptions.NONE)
+                .lengthMax(random.nextInt(4) == 0 ? 20 : QueueOptions.NONE)
+                .retryMillis(50L * random.nextInt(2))
+                .retryMillisMax(400)
+                .singleActiveConsumer(random.nextInt(5) == 0)
+                .build();
+        this.facts = new QueueFacts(options);
+        recover();
+    }
+
+    void run() {
+        for (int step = 0; step < FAULTY_STEPS; step++) step();
+        isHealed = true;
+        for (int step = 0; step < HEALED_STEPS_MAX && logStart < log.size(); step++) step();
+        assertThat(logStart).as("the log's start, once all is settled").isEqualTo(log.size());
+        QueueCounts counts = count();
+        assertThat(List.of(counts.ready(), counts.held(), counts.delayed(), counts.deadLettersDue()))
+                .containsOnly(0L);
+        assertThat(counts.publishedTotal()).isEqualTo(facts.count());
+        assertThat(counts.deadTotal()).isEqualTo(facts.letters);
+        assertThat(counts.acknowledgedTotal()).isEqualTo(facts.count() - facts.letters);
+    }
+
+    void ask(KeeperRequest request, Consumer<KeeperReply> replyTo) {
+        transmit(() -> keeper.handle(tampered(request), reply -> transmit(() -> replyTo.accept(reply)), keeperNow()));
+    }
+
+    void later(Runnable delivery) {
+        network.add(delivery);
+    }
+
+    private void step() {
+        now += random.nextInt(20);
+        if (!isHealed && random.nextInt(6) == 0) publish();
+        if (random.nextInt(8) == 0) report();
+        consumers.removeIf(SimulatedConsumer::isOver);
+        if (consumers.size() < 3 && random.nextInt(20) == 0)
+            consumers.add(new SimulatedConsumer(this, "c" + ++names, 1 + random.nextInt(10)));
+        for (SimulatedConsumer consumer : consumers) if (random.nextBoolean()) consumer.step();
+        for (int left = 1 + network.size() / 3; left > 0 && !network.isEmpty(); left--)
+            network.remove(random.nextInt(network.size())).run();
+        if (now >= nextTickMillis) {
+            keeper.tick(keeperNow());
+            nextTickMillis = now + LIMITS.tickMillis();
+        }
+        if (random.nextBoolean()) write();
+    }
+
+    private void transmit(Runnable delivery) {
+        int fate = isHealed ? 2 : random.nextInt(30);
+        if (fate > 0) network.add(delivery);
+        if (fate == 1) {
+            long lateMillis = now + random.nextInt(500);
+            network.add(new Runnable() {
+                @Override
+                public void run() {
+                    if (now >= lateMillis) delivery.run();
+                    else network.add(this);
+                }
+            });
+        }
+    }
+
+    private void publish() {
+        MessageTerms terms = new MessageTerms(
+                random.nextInt(options.priorityMax() + 1),
+                random.nextInt(4) == 0 ? now + random.nextInt(3_000) : 0,
+                random.nextInt(6) == 0 ? now + random.nextInt(3_000) : MessageTerms.NEVER);
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            facts.published(log.size(), terms);
+            log.add(terms);
+        }
+        if (random.nextInt(10) == 0) log.add(null);
+    }
+
+    private void report() {
+        long from = Math.max(0, reported.end());
+        long to = Math.min(log.size(), from + 1 + random.nextInt(20));
+        List<Arrival> arrivals = new ArrayList<>();
+        for (long offset = from; offset < to; offset++)
+            if (log.get((int) offset) != null) Arrival.append(arrivals, offset, log.get((int) offset));
+        LogReport report = new LogReport(0, logStart, reported.end(), reported.leaderEpoch(), from, to, arrivals);
+        ask(new KeeperRequest.Report(report), reply -> {
+            reported = (KeeperReply.Position) reply;
+            facts.trimmed(logStart, reported.start());
+            logStart = Math.max(logStart, reported.start());
+        });
+    }
+
+    private void write() {
+        QueueDecision decision = keeper.decide(keeperNow());
+        int death = isHealed ? 2 : random.nextInt(150);
+        if (fault == QueueFault.ANSWERS_BEFORE_THE_WRITE && death == 0) run(decision.effects());
+        if (death > 0) persist(decision.events());
+        if (death > 1) run(decision.effects());
+        else recover();
+    }
+
+    private void persist(List<QueueEvent> events) {
+        for (QueueEvent event : events)
+            if (fault != QueueFault.FORGETS_GRANTS || !(event instanceof QueueEvent.Granted)) journal.add(event);
+        if (random.nextInt(40) > 0) return;
+        QueueSnapshot live = keeper.snapshot();
+        if (fault == QueueFault.NONE && random.nextInt(10) == 0)
+            assertThat(restored().snapshot())
+                    .as("the state that the journal gives")
+                    .usingRecursiveComparison()
+                    .ignoringFields("backlog.expiryTimes", "backlog.dueTimes", "backlog.marks", "backlog.priorities")
+                    .isEqualTo(live);
+        snapshot = tampered(live);
+        journal.clear();
+    }
+
+    private void run(List<QueueEffect> effects) {
+        QueueCore asking = keeper;
+        for (QueueEffect effect : effects) {
+            if (effect instanceof QueueEffect.Answer answer) answer.to().accept(answer.reply());
+            else if (effect instanceof QueueEffect.CopyLetters copy)
+                later(() -> {
+                    List<Span> copied = copy.offsets().subList(0, random.nextInt(copy.offsets().size() + 1));
+                    Span.forEach(copied, facts::letterWritten);
+                    asking.lettersCopied(copied, keeperNow());
+                });
+        }
+    }
+
+    private void recover() {
+        keeper = restored();
+        keeper.configure(options, keeperNow());
+        nextTickMillis = now + LIMITS.tickMillis();
+        failovers++;
+    }
+
+    private QueueCore restored() {
+        QueueCore core = new QueueCore(LIMITS, endedProcesses::contains, keeperNow());
+        if (snapshot != null) core.load(snapshot);
+        journal.forEach(core::replay);
+        return core;
+    }
+
+    private QueueCounts count() {
+        List<KeeperReply> replies = new ArrayList<>();
+        keeper.handle(new KeeperRequest.Count(), replies::add, keeperNow());
+        write();
+        return ((KeeperReply.Counted) replies.get(0)).counts();
+    }
+
+    private long keeperNow() {
+        return fault == QueueFault.FIRES_EARLY ? now + 200 : now;
+    }
+
+    private KeeperRequest tampered(KeeperRequest request) {
+        if (fault == QueueFault.REPEATS_REQUESTS && request instanceof KeeperRequest.Consume consume) {
+            Sync sync = consume.sync();
+            return new KeeperRequest.Consume(new Sync(
+                    sync.consumer(),
+                    sync.process(),
+                    ++numbers,
+                    sync.step(),
+                    sync.listens(),
+                    sync.exclusive(),
+                    sync.lastGrant(),
+                    sync.room(),
+                    sync.settlements(),
+                    sync.unused()));
+        }
+        if (fault == QueueFault.TAKES_LATE_REPORTS && request instanceof KeeperRequest.Report asked) {
+            LogReport late = asked.report();
+            QueueSnapshot at = keeper.snapshot();
+            return new KeeperRequest.Report(new LogReport(
+                    0, late.logStart(), at.end(), at.leaderEpoch(), late.from(), late.to(), late.arrivals()));
+        }
+        return request;
+    }
+
+    private QueueSnapshot tampered(QueueSnapshot whole) {
+        StoredBacklog kept = whole.backlog();
+        StoredBacklog backlog = new StoredBacklog(
+                kept.open(),
+                kept.ready(),
+                kept.delayed(),
+                kept.expired(),
+                kept.letters(),
+                kept.priorities(),
+                fault == QueueFault.SNAPSHOT_LOSES_MARKS ? List.of() : kept.marks(),
+                fault == QueueFault.SNAPSHOT_LOSES_DUE_TIMES ? List.of() : kept.dueTimes(),
+                kept.expiryTimes(),
+                kept.dead());
+        return new QueueSnapshot(whole.end(), whole.leaderEpoch(), backlog, whole.consumers(), whole.totals());
+    }
+}

@@ -1,0 +1,2 @@
+/** Work queues on real nodes. */
+package akkord.system.queue;
