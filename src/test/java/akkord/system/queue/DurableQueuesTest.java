@@ -109,14 +109,17 @@ class DurableQueuesTest {
     @Test
     void oneConsumerGetsAllMessagesInOrderWhileAnotherHoldsTheFirst() throws Exception {
         declare("order", QueueOptions.builder());
-        List<String> bodies = IntStream.range(0, 12_000).mapToObj(Integer::toString).toList();
+        List<String> bodies =
+                IntStream.range(0, 12_000).mapToObj(Integer::toString).toList();
         Inbox holder = new Inbox(queues, "order", 1);
         List<CompletionStage<Void>> confirms = bodies.stream()
                 .map(body -> queues.publish("order", List.of(message(body))))
                 .toList();
         confirms.forEach(Inbox::await);
         QueueDelivery held = holder.next();
-        assertThat(counts("order")).extracting(QueueCounts::ready, QueueCounts::held).containsExactly(11_999L, 1L);
+        assertThat(counts("order"))
+                .extracting(QueueCounts::ready, QueueCounts::held)
+                .containsExactly(11_999L, 1L);
 
         assertThat(new Inbox(queues, "order", 200).accept(11_999)).isEqualTo(bodies.subList(1, 12_000));
 
@@ -163,7 +166,10 @@ class DurableQueuesTest {
 
     @Test
     void rejectedFailedDroppedAndExpiredMessagesBecomeDeadLetters() throws Exception {
-        declare("picky", QueueOptions.builder().deadLetterQueue("dead").deliveryLimit(2).retryMillis(50), "rejected");
+        declare(
+                "picky",
+                QueueOptions.builder().deadLetterQueue("dead").deliveryLimit(2).retryMillis(50),
+                "rejected");
         declare("short", QueueOptions.builder().deadLetterQueue("dead").lengthMax(1), "dropped", "kept");
         declare("stale", QueueOptions.builder().deadLetterQueue("dead").ttlMillis(100), "expired");
         Inbox picky = new Inbox(queues, "picky", 1);
@@ -171,7 +177,9 @@ class DurableQueuesTest {
         publish("picky", message("failed"));
         picky.next(REQUEUE);
         picky.next(REQUEUE);
-        assertThat(counts("picky").deadLettersDue()).as("while their queue is missing").isEqualTo(2);
+        assertThat(counts("picky").deadLettersDue())
+                .as("while their queue is missing")
+                .isEqualTo(2);
 
         declare("dead", QueueOptions.builder());
         Inbox dead = new Inbox(queues, "dead", 10);
@@ -218,7 +226,9 @@ class DurableQueuesTest {
 
         await(inbox.subscription.prefetch(0));
         inbox.settle(first, ACK);
-        assertThat(counts("paced")).extracting(QueueCounts::ready, QueueCounts::held).containsExactly(1L, 2L);
+        assertThat(counts("paced"))
+                .extracting(QueueCounts::ready, QueueCounts::held)
+                .containsExactly(1L, 2L);
     }
 
     @Test
@@ -239,7 +249,9 @@ class DurableQueuesTest {
         declare("slow", QueueOptions.builder());
         Inbox stalled = new Inbox(queues, "slow", ConsumeOptions.UNLIMITED);
         stalled.written = new CompletableFuture<>();
-        publish("slow", IntStream.range(0, 5_000).mapToObj(number -> message("m")).toArray(QueueMessage[]::new));
+        publish(
+                "slow",
+                IntStream.range(0, 5_000).mapToObj(number -> message("m")).toArray(QueueMessage[]::new));
         stalled.next();
 
         assertThat(new Inbox(queues, "slow", 500).accept(3_000)).hasSize(3_000);
@@ -252,10 +264,12 @@ class DurableQueuesTest {
         for (int count = 0; count < 4; count++) publish("large", large);
         assertThat(bytesOnDisk("large")).isGreaterThan(12 << 20);
         assertRefused(
-                queues.publish("large", List.of(QueueMessage.of(large.body().concat(large.body())))), "MESSAGE_TOO_LARGE");
+                queues.publish("large", List.of(QueueMessage.of(large.body().concat(large.body())))),
+                "MESSAGE_TOO_LARGE");
 
         Inbox inbox = new Inbox(queues, "large", 10);
-        for (int count = 0; count < 4; count++) assertThat(inbox.next(ACK).message()).isEqualTo(large);
+        for (int count = 0; count < 4; count++)
+            assertThat(inbox.next(ACK).message()).isEqualTo(large);
         Eventually.holds("the segments are deleted", WITHIN, () -> bytesOnDisk("large") < 4 << 20);
     }
 
@@ -280,10 +294,14 @@ class DurableQueuesTest {
         admin.createTopics(List.of(new NewTopic("plain", 1, (short) 1))).all().get();
 
         assertThat(await(queues.browse("a_b", 0, 9))).map(Inbox::body).containsExactly("underscore");
-        assertThat(await(queues.list())).map(QueueInfo::name).contains("a.b", "a_b").doesNotContain("plain");
+        assertThat(await(queues.list()))
+                .map(QueueInfo::name)
+                .contains("a.b", "a_b")
+                .doesNotContain("plain");
         assertRefused(queues.declare("a.b", QueueOptions.builder().ttlMillis(5).build()), "TOPIC_ALREADY_EXISTS");
         assertRefused(queues.declare("plain", QueueOptions.DURABLE), "TOPIC_ALREADY_EXISTS");
-        assertRefused(queues.declare("odd", QueueOptions.builder().priorityMax(999).build()), "INVALID_CONFIG");
+        assertRefused(
+                queues.declare("odd", QueueOptions.builder().priorityMax(999).build()), "INVALID_CONFIG");
         assertRefused(queues.declare("q".repeat(256), QueueOptions.DURABLE), "INVALID_TOPIC_EXCEPTION");
     }
 
@@ -301,7 +319,8 @@ class DurableQueuesTest {
             producer.send(new ProducerRecord<>("mixed", "committed"));
             producer.commitTransaction();
         }
-        try (var consumer = new KafkaConsumer<>(node.kafka("admin"), new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer =
+                new KafkaConsumer<>(node.kafka("admin"), new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(new TopicPartition("mixed", 0)));
             consumer.seekToBeginning(List.of());
             assertThat(consumer.poll(WITHIN).iterator().next().value()).isEqualTo("from a door");
@@ -311,7 +330,9 @@ class DurableQueuesTest {
         assertThat(counts("mixed").publishedTotal()).isEqualTo(2);
         assertThatThrownBy(() -> set(ConfigResource.Type.TOPIC, "mixed", "retention.ms", "1000"))
                 .hasMessageContaining("needs retention.ms=-1");
-        assertThatThrownBy(() -> admin.createPartitions(Map.of("mixed", NewPartitions.increaseTo(2))).all().get())
+        assertThatThrownBy(() -> admin.createPartitions(Map.of("mixed", NewPartitions.increaseTo(2)))
+                        .all()
+                        .get())
                 .hasMessageContaining("exactly one partition");
     }
 
@@ -319,7 +340,9 @@ class DurableQueuesTest {
     void recordsThatAnAdministratorDeletesAreSkipped() throws Exception {
         declare("cut", QueueOptions.builder(), "a", "b", "c");
         assertThat(counts("cut").ready()).isEqualTo(3);
-        admin.deleteRecords(Map.of(new TopicPartition("cut", 0), RecordsToDelete.beforeOffset(2))).all().get();
+        admin.deleteRecords(Map.of(new TopicPartition("cut", 0), RecordsToDelete.beforeOffset(2)))
+                .all()
+                .get();
 
         assertThat(new Inbox(queues, "cut", 10).accept(1)).containsExactly("c");
     }
@@ -328,7 +351,8 @@ class DurableQueuesTest {
     void aUserNeedsTheRightForEachCallAndLosesItsConsumerWithIt() throws Exception {
         declare("payroll", QueueOptions.builder(), "a");
         var password = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
-        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion("guest", password, EmbeddedNode.PASSWORD)))
+        admin.alterUserScramCredentials(
+                        List.of(new UserScramCredentialUpsertion("guest", password, EmbeddedNode.PASSWORD)))
                 .all()
                 .get();
         try (Queues guest = node.logIn("guest").queues();
@@ -348,12 +372,17 @@ class DurableQueuesTest {
 
             AclBinding read = allowGuest(AclOperation.READ, "payroll");
             allowGuest(AclOperation.ALL, "own");
-            QueueOptions intoPayroll = QueueOptions.builder().deadLetterQueue("payroll").build();
+            QueueOptions intoPayroll =
+                    QueueOptions.builder().deadLetterQueue("payroll").build();
             assertRefused(guest.declare("own", intoPayroll), "TOPIC_AUTHORIZATION_FAILED");
             NewTopic own = new NewTopic("own", 1, (short) 1).configs(new QueueConfig("own", intoPayroll).topicConfig());
-            assertThatThrownBy(() -> guestsAdmin.createTopics(List.of(own)).all().get())
+            assertThatThrownBy(
+                            () -> guestsAdmin.createTopics(List.of(own)).all().get())
                     .hasMessageContaining("WRITE on topic payroll");
-            guestsAdmin.createTopics(List.of(new NewTopic("own", 1, (short) 1).configs(QueueConfig.REQUIRED))).all().get();
+            guestsAdmin
+                    .createTopics(List.of(new NewTopic("own", 1, (short) 1).configs(QueueConfig.REQUIRED)))
+                    .all()
+                    .get();
             String definition = new QueueConfig("own", intoPayroll).text();
             assertThatThrownBy(() -> set(guestsAdmin, ConfigResource.Type.TOPIC, "own", QueueConfig.KEY, definition))
                     .hasMessageContaining("WRITE on topic payroll");
@@ -374,7 +403,8 @@ class DurableQueuesTest {
         await(before.subscription.pull());
         publish("lasting", message("later", DELAY, "3600000"), message("urgent", PRIORITY, "3"));
         // enough events for a snapshot
-        for (int round = 0; round < 30; round++) before.settle(await(before.subscription.pull()).orElseThrow(), RELEASE);
+        for (int round = 0; round < 30; round++)
+            before.settle(await(before.subscription.pull()).orElseThrow(), RELEASE);
 
         node.close();
         assertThat(before.cancellation).succeedsWithin(WITHIN);
@@ -418,7 +448,8 @@ class DurableQueuesTest {
                 var second = nextRecords(member).get(0);
                 assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(releasedMillis + 500);
                 assertThat(List.of(first, second))
-                        .extracting(ConsumerRecord::value, record -> (int) record.deliveryCount().orElseThrow())
+                        .extracting(ConsumerRecord::value, record ->
+                                (int) record.deliveryCount().orElseThrow())
                         .containsExactly(tuple("soon", 1), tuple("soon", 2));
             }
         }
@@ -443,9 +474,12 @@ class DurableQueuesTest {
         set(admin, type, name, key, value);
     }
 
-    private static void set(Admin as, ConfigResource.Type type, String name, String key, String value) throws Exception {
+    private static void set(Admin as, ConfigResource.Type type, String name, String key, String value)
+            throws Exception {
         AlterConfigOp change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-        as.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(change))).all().get();
+        as.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(change)))
+                .all()
+                .get();
     }
 
     private static AclBinding allowGuest(AclOperation operation, String topic) throws Exception {
@@ -458,7 +492,8 @@ class DurableQueuesTest {
 
     private static long bytesOnDisk(String topic) throws IOException {
         try (Stream<Path> files = Files.walk(node.folder)) {
-            return files.filter(file -> file.getParent().getFileName().toString().startsWith(topic + "-"))
+            return files.filter(
+                            file -> file.getParent().getFileName().toString().startsWith(topic + "-"))
                     .filter(file -> file.getFileName().toString().contains(".log"))
                     .mapToLong(file -> file.toFile().length())
                     .sum();
@@ -466,7 +501,8 @@ class DurableQueuesTest {
     }
 
     private static void assertRefused(CompletionStage<?> call, String reason) {
-        String refusal = await(call.handle((result, failure) -> failure == null ? "no refusal" : CallFailure.of(failure).reason()));
+        String refusal = await(call.handle((result, failure) ->
+                failure == null ? "no refusal" : CallFailure.of(failure).reason()));
         assertThat(refusal).isEqualTo(reason);
     }
 

@@ -1,6 +1,5 @@
 package akkord.system.queue;
 
-import java.util.Optional;
 import akkord.protocol.services.access.Credentials;
 import akkord.protocol.services.access.LoginRequest;
 import akkord.protocol.services.client.Client;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -75,19 +75,22 @@ final class EmbeddedNode implements AutoCloseable {
     }
 
     Client logIn(String user) {
-        return Inbox.await(services.logIn(
-                new LoginRequest(InetAddress.getLoopbackAddress(), Optional.empty(), new Credentials.Password(user, PASSWORD), "")));
+        return Inbox.await(services.logIn(new LoginRequest(
+                InetAddress.getLoopbackAddress(), Optional.empty(), new Credentials.Password(user, PASSWORD), "")));
     }
 
     /** The settings of a Kafka client. */
     Map<String, Object> kafka(String user) {
         return new HashMap<>(Map.of(
-                "bootstrap.servers", "127.0.0.1:" + kafkaPort,
-                "security.protocol", "SASL_PLAINTEXT",
-                "sasl.mechanism", "SCRAM-SHA-256",
+                "bootstrap.servers",
+                "127.0.0.1:" + kafkaPort,
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
                 "sasl.jaas.config",
-                        "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + user
-                                + "\" password=\"" + PASSWORD + "\";"));
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + user + "\" password=\""
+                        + PASSWORD + "\";"));
     }
 
     private record NoPort() implements Door.Open {

@@ -154,6 +154,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> present = state.groupConfig().getOrDefault(group, Map.of());
             Map<String, String> settings = groupEdit.apply(present, change);
             refuseIfInvalid(GroupConfigSchema.validate(settings, rules.settings()));
+            if (settings.keySet().stream().anyMatch(name -> name.startsWith("akkord.share.")))
+                refuseIfInvalid(Feature.SHARE_DELAYS.refusalAt(state.featureLevel()));
             if (settings.equals(present)) return;
             int max = rules.limits().groupsWithSettingsMax();
             if (present.isEmpty() && state.groupConfig().size() + newGroups++ >= max)

@@ -7,7 +7,6 @@ import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import java.util.Map;
-import java.util.Objects;
 
 /** The rules for a topic that stores a durable queue. Each check throws a {@link RefusedException}. */
 final class QueueTopics {

@@ -29,6 +29,11 @@ public interface Decider<E, S> {
         return false;
     }
 
+    /** Whether snapshots are costly now, so that one is taken only when the events since the last one are larger than it. */
+    default boolean hasLargeState() {
+        return false;
+    }
+
     /** Called when recovery has completed. */
     default void recovered(S state) {}
 

@@ -116,7 +116,8 @@ public final class Journaled<E, S> extends EventSourcedBehavior<Delivery, E, S> 
 
     @Override
     public boolean shouldSnapshot(S state, E event, long sequenceNr) {
-        return decider.callsForSnapshot(event) || retention.isSnapshotDue(sequenceNr);
+        return decider.callsForSnapshot(event)
+                || (decider.hasLargeState() ? retention.isSnapshotDueBySize() : retention.isSnapshotDue(sequenceNr));
     }
 
     @Override

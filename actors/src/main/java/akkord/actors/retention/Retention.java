@@ -46,7 +46,14 @@ public final class Retention {
      * snapshot.
      */
     public boolean isSnapshotDue(long sequenceNr) {
-        if (sequenceNr % eventsMax != 0 && (underWay || !outweighSnapshot())) return false;
+        if (sequenceNr % eventsMax != 0) return isSnapshotDueBySize();
+        underWay = true;
+        return true;
+    }
+
+    /** True when the events are larger than the last snapshot. */
+    public boolean isSnapshotDueBySize() {
+        if (underWay || !outweighSnapshot()) return false;
         underWay = true;
         return true;
     }

@@ -13,6 +13,7 @@ import akkord.actors.share.core.ShareEvent.Parked;
 import akkord.actors.share.core.ShareLimits;
 import akkord.actors.share.core.ShareSnapshot;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.ShareCommand;
 import akkord.protocol.share.ShareKey;
 import java.util.List;
@@ -95,6 +96,11 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
     }
 
     @Override
+    public boolean hasLargeState() {
+        return core.hasDeferred();
+    }
+
+    @Override
     public void recovered(ShareCore state) {
         recovering = false;
         core.recovered(now());
@@ -120,6 +126,8 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
         for (Object each : messages) {
             if (each instanceof ShareCommand command) unwritten.add(commands.take(command));
             else if (each instanceof LettersCopied copied) onLettersCopied(copied);
+            else if (each instanceof DelaysScanned scanned)
+                unwritten.add(core.delaysScanned(scanned.scan(), scanned.result(), now()));
             else if (each == Reminder.DEADLINE) onDeadline();
             idleCheck |= each == Reminder.IDLE_CHECK;
         }
@@ -188,6 +196,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
         for (ShareEffect effect : effects) {
             if (effect instanceof ShareEffect.Answer<?> answer) answer.give();
             else if (effect instanceof ShareEffect.CopyLetters copy) copy(copy);
+            else if (effect instanceof ShareEffect.ScanDelays scan) scan(scan);
             else if (effect instanceof ShareEffect.LettersLost lost) letterLog.lost(lost, now());
         }
     }
@@ -197,6 +206,14 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
         context.letters()
                 .copy(key, letters.letters())
                 .thenAccept(copied -> ref.tell(new LettersCopied(letters.copy(), copied)));
+    }
+
+    private void scan(ShareEffect.ScanDelays scan) {
+        ActorRef<Object> ref = self.ref();
+        context.delays()
+                .scan(key.partition(), scan.from(), scan.recordsMax())
+                .exceptionally(failure -> new DelayedRecords.Scan(scan.from(), List.of()))
+                .thenAccept(result -> ref.tell(new DelaysScanned(scan, result)));
     }
 
     private void wakeInTime() {

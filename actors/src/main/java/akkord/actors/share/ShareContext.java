@@ -2,7 +2,10 @@ package akkord.actors.share;
 
 import akkord.actors.share.core.ShareLimits;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.ShareKey;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -13,6 +16,24 @@ import java.util.function.LongSupplier;
  * @param clock epoch milliseconds, monotonic while the node runs
  * @param letters copies rejected and undeliverable records to the dead-letter topic, after they are persisted as
  *     archived
+ * @param delays finds delayed records, for groups that honour them
  */
 public record ShareContext(
-        ShareSettings settings, Function<ShareKey, ShareLimits> limits, LongSupplier clock, DeadLetters letters) {}
+        ShareSettings settings,
+        Function<ShareKey, ShareLimits> limits,
+        LongSupplier clock,
+        DeadLetters letters,
+        DelayedRecords delays) {
+
+    /** For keepers whose groups honour no delay headers. */
+    public ShareContext(
+            ShareSettings settings, Function<ShareKey, ShareLimits> limits, LongSupplier clock, DeadLetters letters) {
+        this(
+                settings,
+                limits,
+                clock,
+                letters,
+                (partition, from, recordsMax) ->
+                        CompletableFuture.completedFuture(new DelayedRecords.Scan(from, List.of())));
+    }
+}

@@ -21,8 +21,8 @@ public final class ShareKeeper {
     private static final char SEPARATOR = '|';
     private static final String PREFIX = TYPE + SEPARATOR;
 
-    private static final Gatherer.Kinds<ShareCommand> KINDS =
-            new Gatherer.Kinds<>(ShareCommand.class, Set.of(LettersCopied.class), ShareCommand.Stop.STOP);
+    private static final Gatherer.Kinds<ShareCommand> KINDS = new Gatherer.Kinds<>(
+            ShareCommand.class, Set.of(LettersCopied.class, DelaysScanned.class), ShareCommand.Stop.STOP);
 
     private ShareKeeper() {}
 

@@ -79,6 +79,14 @@ final class GroupConfigKeys {
                             "true",
                             "Whether members of a share group may ask for more time for a record.")
                     .inEffect(),
+            key("akkord.share.delay.enable", BOOLEAN, "false", """
+                    Whether a share group withholds a record until the time in its header `akkord-delay-ms` or \
+                    `akkord-deliver-at`. Akkord's own.""").inEffect(),
+            key("akkord.share.retry.ms", INT, "0", """
+                    Milliseconds before a share group delivers a record again after its first failed delivery; doubled \
+                    after each further one. 0 is no pause. Akkord's own.""").atLeast(0).inEffect(),
+            key("akkord.share.retry.max.ms", INT, "3600000", """
+                    The longest of those pauses, in milliseconds. Akkord's own.""").atLeast(0).inEffect(),
             key("errors.deadletterqueue.topic.name", STRING, "", """
                     The topic that is told of a share group's records when they are given up (KIP-1191); empty: none.""")
                     .allowing(new AllowedValues.TopicOrNone())

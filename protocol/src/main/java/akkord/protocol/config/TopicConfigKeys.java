@@ -20,8 +20,7 @@ final class TopicConfigKeys {
     static final List<ConfigKey> ALL = List.of(
             key("akkord.queue", STRING, null, """
                     Makes the topic a durable work queue, and holds the queue's name and options, as in \
-                    `name=orders&ttl-ms=60000`. Once set, it cannot change. Akkord's own.""")
-                    .inEffect(),
+                    `name=orders&ttl-ms=60000`. Once set, it cannot change. Akkord's own.""").inEffect(),
             key("akkord.topic.retention.bytes", LONG, "-1", """
                     Bytes that all partitions of the topic may take together, each counted once, before the oldest \
                     segments are deleted, in whichever partition they are; -1 is no limit. Akkord's own.""").atLeast(-1).inEffect(),

@@ -21,6 +21,7 @@ public enum Feature {
 
     PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins"),
     QUEUES(4, "durable queues"),
+    SHARE_DELAYS(4, "delayed records and retry pauses in share groups"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 

@@ -79,8 +79,10 @@ class OffsetCollectionsTest {
             if (random.nextBoolean()) schedule.narrow(span -> span);
             else schedule = Schedule.fromBytes(schedule.toBytes());
             long present = now;
-            schedule.fire(now, span -> Span.forEach(List.of(span), fired -> assertThat(model.remove(fired))
-                    .isLessThanOrEqualTo(present)));
+            schedule.fire(
+                    now,
+                    span -> Span.forEach(List.of(span), fired -> assertThat(model.remove(fired))
+                            .isLessThanOrEqualTo(present)));
             assertThat(schedule.nextMillis())
                     .isGreaterThan(now)
                     .isEqualTo(model.values().stream().min(Long::compare).orElseThrow());

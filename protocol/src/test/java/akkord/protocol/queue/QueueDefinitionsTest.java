@@ -61,7 +61,8 @@ class QueueDefinitionsTest {
                 MessageHeaders.of(MessageHeaders.DELIVER_AT, "1200"),
                 MessageHeaders.of(MessageHeaders.TTL, "9".repeat(40)),
                 MessageHeaders.of(MessageHeaders.PRIORITY, "200"));
-        QueueOptions options = QueueOptions.builder().ttlMillis(100).priorityMax(9).build();
+        QueueOptions options =
+                QueueOptions.builder().ttlMillis(100).priorityMax(9).build();
 
         assertThat(MessageTerms.of(headers, 1_000, options)).isEqualTo(new MessageTerms(9, 1_500, 1_600));
     }
@@ -74,7 +75,8 @@ class QueueDefinitionsTest {
 
         List<RecordHeader> rejected =
                 Deaths.letter(expired, "b", DeathReason.REJECTED, "a", 2).orElseThrow();
-        assertThat(Deaths.of(Deaths.letter(rejected, "a", DeathReason.EXPIRED, "b", 3).orElseThrow()))
+        assertThat(Deaths.of(Deaths.letter(rejected, "a", DeathReason.EXPIRED, "b", 3)
+                        .orElseThrow()))
                 .containsExactly(new Deaths.Death("a", "expired", 2, 1), new Deaths.Death("b", "rejected", 1, 2));
     }
 

@@ -18,6 +18,7 @@ import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.share.ShareCommand;
 import akkord.protocol.share.ShareOffsets;
@@ -108,6 +109,11 @@ final class GroupPlane {
     /** Sets the writer of the share groups' dead letters. */
     void deadLetters(CompletionStage<DeadLetters> who) {
         shares.deadLetters(who);
+    }
+
+    /** Sets the reader of the delay headers that share groups honour. */
+    void delayedRecords(CompletionStage<DelayedRecords> reader) {
+        shares.delayedRecords(reader);
     }
 
     /** Sets the access to transaction coordinators, which know the transaction that offsets belong to. */

@@ -309,6 +309,7 @@ final class NodeStart {
         rows.addAll(moreDoors);
         Doors doors = new Doors(planes.actors(), context, rows, BESIDE);
         planes.groups().deadLetters(doors.services().thenApply(NodeServices::deadLetters));
+        planes.groups().delayedRecords(doors.services().thenApply(NodeServices::delayedRecords));
         planes.queues().connect(planes.control().link(), doors.services());
         return doors;
     }

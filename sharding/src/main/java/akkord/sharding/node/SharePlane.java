@@ -4,11 +4,14 @@ import akka.actor.typed.ActorSystem;
 import akkord.actors.share.ShareContext;
 import akkord.actors.share.ShareKeeper;
 import akkord.actors.share.ShareSettings;
+import akkord.actors.share.core.DelayLimits;
 import akkord.actors.share.core.ShareLimits;
 import akkord.protocol.config.GroupConfig;
 import akkord.protocol.config.GroupConfigs;
+import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.share.ShareKey;
 import akkord.sharding.group.FirstUse;
@@ -35,6 +38,7 @@ final class SharePlane {
     private final ShareLink link;
     private final DeadLetterSweep sweep;
     private final CompletableFuture<DeadLetters> letters = new CompletableFuture<>();
+    private final CompletableFuture<DelayedRecords> delays = new CompletableFuture<>();
 
     /** @param regions starts the shard region here, too */
     SharePlane(
@@ -58,22 +62,38 @@ final class SharePlane {
 
     void startRegion() {
         ShareSettings settings = ShareSettings.from(config);
-        ShareContext context =
-                new ShareContext(settings, key -> limits(groups.of(key.group()), settings), clock, this::copy);
+        long timersMax = config.getLong("timers-max");
+        ShareContext context = new ShareContext(
+                settings, key -> limits(groups.of(key.group()), settings, timersMax), clock, this::copy, this::scan);
         ShareSharding.start(system, (key, passivate) -> ShareKeeper.create(context, key, passivate));
         Duration interval = config.getDuration("dead-letters.sweep-interval");
         system.scheduler().scheduleWithFixedDelay(interval, interval, sweep::runIfFirst, system.executionContext());
         sweepSoon(sweep::run);
     }
 
-    private static ShareLimits limits(GroupConfig group, ShareSettings settings) {
+    private ShareLimits limits(GroupConfig group, ShareSettings settings, long timersMax) {
         return new ShareLimits(
                 group.integer("share.partition.max.record.locks"),
                 group.integer("share.delivery.count.limit"),
                 group.integer("share.record.lock.duration.ms"),
                 group.flag("share.renew.acknowledge.enable"),
                 settings.waitersMax(),
-                settings.letters().limits(!group.text(DEAD_LETTER_TOPIC).isEmpty()));
+                settings.letters().limits(!group.text(DEAD_LETTER_TOPIC).isEmpty()),
+                new DelayLimits(
+                        group.flag("akkord.share.delay.enable"),
+                        group.number("akkord.share.retry.ms"),
+                        group.number("akkord.share.retry.max.ms"),
+                        timersMax,
+                        System.currentTimeMillis() - clock.getAsLong()));
+    }
+
+    private CompletionStage<DelayedRecords.Scan> scan(TopicIdPartition partition, long from, int recordsMax) {
+        return delays.thenCompose(reader -> reader.scan(partition, from, recordsMax));
+    }
+
+    /** Sets the reader of delay headers. Until it is available, groups that honour them get no new records. */
+    void delayedRecords(CompletionStage<DelayedRecords> reader) {
+        reader.thenAccept(delays::complete);
     }
 
     private CompletionStage<DeadLetters.Copied> copy(ShareKey key, List<DeadLetter> some) {

@@ -170,7 +170,8 @@ public final class QueueCore {
             if (report.from() < state.end()) truncate(report.from(), nowMillis);
             if (state.start() < Math.min(report.logStart(), state.end())) out.emit(new Trimmed(report.logStart()));
             if (report.to() > state.end() && !isFull())
-                out.emit(new Arrived(withoutPastDelays(report.arrivals(), nowMillis), report.to(), report.leaderEpoch()));
+                out.emit(new Arrived(
+                        withoutPastDelays(report.arrivals(), nowMillis), report.to(), report.leaderEpoch()));
         }
         out.answer(to, new KeeperReply.Position(state.start(), state.end(), state.leaderEpoch(), isFull()));
     }

@@ -76,7 +76,7 @@ final class Acknowledgement {
 
     private void apply(AckRange acks, InFlightRange range, long now, Changes changes) {
         switch (acks.type()) {
-            case ACCEPT -> changes.done(range, Phase.ACKNOWLEDGED);
+            case ACCEPT -> changes.accepted(range);
             case GAP -> changes.done(range, Phase.ARCHIVED);
             case REJECT -> changes.giveUp(range, Cause.REJECTED);
             case RELEASE -> release.release(range, changes);

@@ -19,9 +19,11 @@ final class Acquisition {
     private final InFlight inFlight;
     private final ShareOutbox out;
     private final Release release;
+    private final Delays delays;
     private final Supplier<ShareLimits> limits;
 
-    Acquisition(ShareState state, ShareOutbox out, Release release, Supplier<ShareLimits> limits) {
+    Acquisition(ShareState state, ShareOutbox out, Release release, Delays delays, Supplier<ShareLimits> limits) {
+        this.delays = delays;
         this.state = state;
         this.inFlight = state.inFlight();
         this.out = out;
@@ -35,6 +37,7 @@ final class Acquisition {
         if (!state.hasBegun()) return new Acquired(null, List.of(), at.lockMillis(), state.startOffset());
         List<AcquiredRange> ranges = new ArrayList<>();
         long lockUntil = now + at.lockMillis();
+        delays.resume(recordsMax);
         long left = acquireReleased(member, readable, Math.max(0, recordsMax), lockUntil, ranges, at);
         long fresh = Math.min(left, undeliveredRoom(readable, at));
         if (fresh > 0)
@@ -57,8 +60,9 @@ final class Acquisition {
                         InFlightRange.acquired(each.first(), each.last(), each.deliveries() + 1, member, lockUntil),
                         ranges);
         long fresh = inFlight.end();
-        if (fresh >= rest.first() && fresh <= rest.last())
-            give(InFlightRange.acquired(fresh, rest.last(), 1, member, lockUntil), ranges);
+        long last = delays.acquirableEnd(rest.last() + 1) - 1;
+        if (fresh >= rest.first() && fresh <= last)
+            give(InFlightRange.acquired(fresh, last, 1, member, lockUntil), ranges);
         return new Acquired(null, ranges, at.lockMillis(), state.startOffset());
     }
 
@@ -128,11 +132,11 @@ final class Acquisition {
     /** How many offsets can be acquired for their first delivery. */
     private long undeliveredRoom(ReadableLog readable, ShareLimits at) {
         long room = at.recordLocksMax() - inFlight.locked();
-        return Math.min(room, readable.end() - inFlight.end());
+        return Math.min(room, delays.acquirableEnd(readable.end()) - inFlight.end());
     }
 
     boolean isPossible(ReadableLog readable) {
-        if (!state.hasBegun()) return true;
+        if (!state.hasBegun() || delays.canResume()) return true;
         InFlightRange next = inFlight.firstAvailable();
         return (next != null && next.first() < readable.end()) || undeliveredRoom(readable, limits.get()) > 0;
     }

@@ -14,11 +14,14 @@ final class Changes {
 
     private final List<StoredStretch> stretches = new ArrayList<>();
     private final List<DeadLetter> letters = new ArrayList<>();
+    private final List<Deferral> deferrals = new ArrayList<>(0);
+    private final Delays delays;
     private final LettersDue due;
     private final LetterLimits limits;
     private final ShareOutbox out;
 
-    Changes(ShareState state, LetterLimits limits, ShareOutbox out) {
+    Changes(ShareState state, LetterLimits limits, Delays delays, ShareOutbox out) {
+        this.delays = delays;
         this.due = state.letters();
         this.limits = limits;
         this.out = out;
@@ -28,8 +31,17 @@ final class Changes {
         Changed.append(stretches, StoredStretch.done(range.first(), range.last(), phase));
     }
 
+    void accepted(InFlightRange range) {
+        done(range, delays.acceptedPhase());
+    }
+
+    /** Makes a range available, after the group's retry pause if it has one. */
     void available(InFlightRange range) {
-        Changed.append(stretches, new StoredStretch(range.first(), range.last(), Phase.AVAILABLE, range.deliveries()));
+        Deferral pause = delays.pause(range);
+        if (pause != null) deferrals.add(pause);
+        else
+            Changed.append(
+                    stretches, new StoredStretch(range.first(), range.last(), Phase.AVAILABLE, range.deliveries()));
     }
 
     /** Archives a range that was not accepted, and queues its dead letter if the group has a dead-letter topic. */
@@ -42,6 +54,7 @@ final class Changes {
     }
 
     void emit() {
+        if (!deferrals.isEmpty()) out.emit(new ShareEvent.Deferred(deferrals));
         if (!stretches.isEmpty()) out.emit(new Changed(stretches, letters));
     }
 }

@@ -130,10 +130,14 @@ final class InFlight {
         end = Math.max(end, offset);
     }
 
-    /** Advances the start offset past acknowledged and archived offsets. */
-    void advanceStart() {
+    /** Advances the start offset past acknowledged and archived offsets, at most to {@code limit}. */
+    void advanceStart(long limit) {
         Map.Entry<Long, InFlightRange> first = stretches.firstEntry();
         while (first != null && first.getValue().phase().isDone()) {
+            if (first.getValue().last() >= limit) {
+                startAt(limit);
+                return;
+            }
             stretches.remove(first.getKey());
             archived -= archived(first.getValue());
             start = first.getValue().last() + 1;

@@ -14,11 +14,13 @@ final class Release {
     private final ShareState state;
     private final InFlight inFlight;
     private final ShareOutbox out;
+    private final Delays delays;
     private final Supplier<ShareLimits> limits;
     /** No lock expires before this time. It may be too early if locks were released. */
     private long nextDeadlineMillis = NEVER;
 
-    Release(ShareState state, ShareOutbox out, Supplier<ShareLimits> limits) {
+    Release(ShareState state, ShareOutbox out, Delays delays, Supplier<ShareLimits> limits) {
+        this.delays = delays;
         this.state = state;
         this.inFlight = state.inFlight();
         this.out = out;
@@ -32,7 +34,7 @@ final class Release {
     }
 
     Changes changes() {
-        return new Changes(state, limits.get().letters(), out);
+        return new Changes(state, limits.get().letters(), delays, out);
     }
 
     void releaseAll(String member) {

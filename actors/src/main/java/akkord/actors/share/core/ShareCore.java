@@ -7,6 +7,7 @@ import akkord.actors.share.core.ShareEvent.Forgotten;
 import akkord.actors.share.core.ShareEvent.Held;
 import akkord.protocol.share.AckBatch;
 import akkord.protocol.share.DeadLetter;
+import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.OffsetRange;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareReply;
@@ -32,13 +33,15 @@ public final class ShareCore {
     private final Acknowledgement acknowledgement;
     private final Release release;
     private final LetterCopies copies;
+    private final Delays delays;
     private final Waiters waiters = new Waiters();
 
     /** @param limits supplies the current limits */
     public ShareCore(Supplier<ShareLimits> limits) {
         this.limits = limits;
-        release = new Release(state, out, limits);
-        acquisition = new Acquisition(state, out, release, limits);
+        delays = new Delays(state, out, limits);
+        release = new Release(state, out, delays, limits);
+        acquisition = new Acquisition(state, out, release, delays, limits);
         acknowledgement = new Acknowledgement(state, release, limits);
         copies = new LetterCopies(state, out, limits);
     }
@@ -84,6 +87,8 @@ public final class ShareCore {
     public List<ShareEffect> acquire(
             String member, ReadableLog readable, int recordsMax, long beginAt, Consumer<Acquired> to, long nowMillis) {
         int most = release.isLedIn(readable.leaderEpoch()) ? recordsMax : 0;
+        delays.logEndSeen(readable.end());
+        delays.timePassed(nowMillis);
         release.timePassed(nowMillis);
         out.answer(to, acquisition.acquire(member, readable, most, beginAt, nowMillis));
         return done(nowMillis);
@@ -101,12 +106,14 @@ public final class ShareCore {
 
     public List<ShareEffect> acknowledge(
             String member, List<AckBatch> batches, Consumer<Acknowledged> to, long nowMillis) {
+        delays.timePassed(nowMillis);
         release.timePassed(nowMillis);
         out.answer(to, new Acknowledged(acknowledgement.acknowledge(member, batches, nowMillis)));
         return done(nowMillis);
     }
 
     public List<ShareEffect> releaseAll(String member, Consumer<Released> to, long nowMillis) {
+        delays.timePassed(nowMillis);
         release.releaseAll(member);
         out.answer(to, new Released(null));
         return done(nowMillis);
@@ -114,6 +121,7 @@ public final class ShareCore {
 
     public List<ShareEffect> awaitAvailable(
             ReadableLog readable, long withinMillis, Consumer<Available> to, long nowMillis) {
+        delays.logEndSeen(readable.end());
         waiters.add(readable, nowMillis + withinMillis, to, limits.get().waitersMax(), nowMillis);
         return done(nowMillis);
     }
@@ -125,6 +133,7 @@ public final class ShareCore {
 
     public List<ShareEffect> setStart(long offset, Consumer<StartSet> to, long nowMillis) {
         out.emit(new Begun(offset));
+        delays.reset();
         out.answer(to, new StartSet(null));
         return done(nowMillis);
     }
@@ -139,6 +148,7 @@ public final class ShareCore {
         if (state.hasBegun() || !letters.isEmpty()) out.emit(new Forgotten());
         if (!letters.isEmpty()) out.lost(new LettersLost(letters, LossCause.FORGOTTEN));
         copies.forget();
+        delays.reset();
         out.answer(to, new ShareReply.Forgotten(null));
         return done(nowMillis);
     }
@@ -154,6 +164,18 @@ public final class ShareCore {
         return done(nowMillis);
     }
 
+    /** Reports the result of a {@link ShareEffect.ScanDelays}; an empty one if it failed. */
+    public List<ShareEffect> delaysScanned(ShareEffect.ScanDelays scan, DelayedRecords.Scan result, long nowMillis) {
+        delays.timePassed(nowMillis);
+        delays.scanned(scan, result);
+        return done(nowMillis);
+    }
+
+    /** Whether some offsets wait for their time. There may be millions. */
+    public boolean hasDeferred() {
+        return state.deferred() != null;
+    }
+
     /** The number of offsets that wait to be copied to the dead-letter topic. */
     public long lettersDue() {
         return state.letters().all().stream().mapToLong(DeadLetter::count).sum();
@@ -161,13 +183,15 @@ public final class ShareCore {
 
     /** Releases expired locks and starts copying due dead letters, including those of a previous keeper. */
     public List<ShareEffect> timePassed(long nowMillis) {
+        delays.timePassed(nowMillis);
         release.timePassed(nowMillis);
         return done(nowMillis);
     }
 
     /** When {@link #timePassed} is to be called, at the latest; Long.MAX_VALUE: never. */
     public long nextDeadlineMillis() {
-        return Math.min(release.nextDeadlineMillis(), copies.nextDeadlineMillis());
+        return Math.min(
+                delays.nextDeadlineMillis(), Math.min(release.nextDeadlineMillis(), copies.nextDeadlineMillis()));
     }
 
     /** Whether no records are acquired and no dead letters are due, so that the keeper can passivate. */
@@ -177,6 +201,7 @@ public final class ShareCore {
 
     private List<ShareEffect> done(long nowMillis) {
         copies.copyMore(nowMillis);
+        delays.scanMore(nowMillis);
         waiters.ready(acquisition::isPossible, nowMillis).forEach(to -> out.answer(to, new Available()));
         return out.drain();
     }

@@ -9,6 +9,9 @@ public sealed interface ShareEffect {
 
     record Persist(ShareEvent event) implements ShareEffect {}
 
+    /** Finds the delayed records from this offset on. The result goes to {@link ShareCore#delaysScanned}. */
+    record ScanDelays(long from, int recordsMax) implements ShareEffect {}
+
     /** @param to called once; must not block */
     record Answer<R>(Consumer<R> to, R reply) implements ShareEffect {
 

@@ -51,6 +51,12 @@ public sealed interface ShareEvent extends SharePersisted {
         }
     }
 
+    /** These offsets wait for their time. Only for a group with settings for delays. */
+    record Deferred(List<Deferral> deferrals) implements ShareEvent {}
+
+    /** The deferred offsets up to this time of the wall clock are due. A later {@link Changed} makes them available. */
+    record TimersFired(long wallMillis) implements ShareEvent {}
+
     /** The first {@code count} offsets of the due dead letters were copied to their topic. */
     record LettersDone(long count) implements ShareEvent {}
 

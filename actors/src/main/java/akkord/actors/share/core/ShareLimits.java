@@ -10,9 +10,27 @@ package akkord.actors.share.core;
  * @param renews whether members may renew locks
  * @param waitersMax the maximum number of requests that wait for available records
  * @param letters the limits for dead letters
+ * @param delays the settings for delayed records and retries
  */
 public record ShareLimits(
-        int recordLocksMax, int deliveriesMax, int lockMillis, boolean renews, int waitersMax, LetterLimits letters) {
+        int recordLocksMax,
+        int deliveriesMax,
+        int lockMillis,
+        boolean renews,
+        int waitersMax,
+        LetterLimits letters,
+        DelayLimits delays) {
+
+    /** Limits for a group without delays. */
+    public ShareLimits(
+            int recordLocksMax,
+            int deliveriesMax,
+            int lockMillis,
+            boolean renews,
+            int waitersMax,
+            LetterLimits letters) {
+        this(recordLocksMax, deliveriesMax, lockMillis, renews, waitersMax, letters, DelayLimits.NONE);
+    }
 
     /** Limits for a group without a dead-letter topic. */
     public ShareLimits(int recordLocksMax, int deliveriesMax, int lockMillis, boolean renews, int waitersMax) {

@@ -32,6 +32,10 @@ final class ShareOutbox {
         effects.add(letters);
     }
 
+    void scan(ShareEffect.ScanDelays scan) {
+        effects.add(scan);
+    }
+
     void lost(LettersLost letters) {
         effects.add(letters);
     }

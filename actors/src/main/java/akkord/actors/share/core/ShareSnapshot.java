@@ -13,13 +13,24 @@ import org.jspecify.annotations.Nullable;
  * @param stretches from the start offset, without gaps
  * @param letters the due dead letters, oldest first; null in snapshots of older versions
  * @param held the locks, if the last event was a graceful stop; otherwise null, as in snapshots of older versions
+ * @param deferred null unless some offsets wait for their time
  */
 public record ShareSnapshot(
         long startOffset,
         List<StoredStretch> stretches,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DeadLetter> letters,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Held held)
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Held held,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Deferred deferred)
         implements SharePersisted {
+
+    /** See {@link DeferredOffsets}. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Deferred(byte[] all, byte[] due, List<byte[]> deliveries, List<byte[]> timers) {}
+
+    public ShareSnapshot(
+            long startOffset, List<StoredStretch> stretches, List<DeadLetter> letters, @Nullable Held held) {
+        this(startOffset, stretches, letters, held, null);
+    }
 
     public ShareSnapshot {
         letters = StoredLetters.orNone(letters);

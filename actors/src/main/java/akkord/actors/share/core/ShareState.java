@@ -16,6 +16,9 @@ final class ShareState {
 
     private final InFlight inFlight = new InFlight();
     private final LettersDue letters = new LettersDue();
+    /** Null while no offset waits for its time. */
+    private @Nullable DeferredOffsets deferred;
+
     private boolean begun;
     /** The leader epoch in which the current locks were acquired. */
     private int leaderEpoch;
@@ -27,16 +30,44 @@ final class ShareState {
         if (event instanceof Begun at) begin(at.startOffset());
         else if (event instanceof StartMoved to) {
             inFlight.startAt(to.startOffset());
-            inFlight.advanceStart();
+            undefer(0, to.startOffset());
+            advanceStart();
         } else if (event instanceof Changed changed) {
-            changed.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
-            inFlight.advanceStart();
+            for (StoredStretch each : changed.stretches()) {
+                inFlight.put(InFlightRange.of(each));
+                if (each.phase() == Phase.AVAILABLE) undefer(each.first(), each.last() + 1);
+            }
+            advanceStart();
             letters.add(changed.letters());
+        } else if (event instanceof ShareEvent.Deferred later) later.deferrals().forEach(this::defer);
+        else if (event instanceof ShareEvent.TimersFired fired) {
+            if (deferred != null) deferred.fire(fired.wallMillis());
         } else if (event instanceof Held held) {
             leaderEpoch = held.leaderEpoch();
             held.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
         } else if (event instanceof LettersDone done) letters.done(done.count());
         else if (event instanceof Forgotten) forget();
+    }
+
+    private void defer(Deferral deferral) {
+        if (deferred == null) deferred = new DeferredOffsets();
+        deferred.add(deferral);
+        inFlight.put(InFlightRange.of(StoredStretch.done(deferral.first(), deferral.last(), Phase.ARCHIVED)));
+    }
+
+    private void undefer(long from, long below) {
+        if (deferred == null) return;
+        deferred.remove(from, below);
+        if (deferred.count() == 0) deferred = null;
+    }
+
+    private void advanceStart() {
+        inFlight.advanceStart(deferred == null ? Long.MAX_VALUE : deferred.first());
+    }
+
+    @Nullable
+    DeferredOffsets deferred() {
+        return deferred;
     }
 
     int leaderEpoch() {
@@ -63,11 +94,13 @@ final class ShareState {
 
     private void begin(long startOffset) {
         begun = true;
+        deferred = null;
         inFlight.clear(startOffset);
     }
 
     private void forget() {
         begun = false;
+        deferred = null;
         inFlight.clear(0);
         letters.clear();
     }
@@ -78,6 +111,7 @@ final class ShareState {
         if (snapshot.startOffset() == State.NEVER_READ) return;
         begin(snapshot.startOffset());
         snapshot.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
+        if (snapshot.deferred() != null) deferred = new DeferredOffsets(snapshot.deferred());
         if (snapshot.held() != null) apply(snapshot.held());
     }
 
@@ -85,7 +119,8 @@ final class ShareState {
         if (!begun) return new ShareSnapshot(State.NEVER_READ, List.of(), letters.all(), null);
         List<StoredStretch> stored = new ArrayList<>();
         inFlight.all().forEach(each -> Changed.append(stored, each.stored()));
-        return new ShareSnapshot(inFlight.start(), stored, letters.all(), handedOver);
+        return new ShareSnapshot(
+                inFlight.start(), stored, letters.all(), handedOver, deferred == null ? null : deferred.stored());
     }
 
     InFlight inFlight() {
@@ -106,21 +141,22 @@ final class ShareState {
 
     State described() {
         if (!begun) return new State(State.NEVER_READ, State.NEVER_READ, 0, 0, 0);
+        long waiting = deferred == null ? 0 : deferred.count();
         return new State(
                 inFlight.start(),
                 inFlight.end(),
-                count(Phase.ACKNOWLEDGED, Phase.ARCHIVED),
-                count(Phase.ACQUIRED),
-                count(Phase.AVAILABLE));
+                count(-waiting, Phase.ACKNOWLEDGED, Phase.ARCHIVED),
+                count(0, Phase.ACQUIRED),
+                count(waiting, Phase.AVAILABLE));
     }
 
     /** At most Integer.MAX_VALUE: the gaps of a compacted log can be longer. */
-    private int count(Phase... phases) {
+    private int count(long more, Phase... phases) {
         List<Phase> counted = List.of(phases);
         long offsets = inFlight.all().stream()
                 .filter(each -> counted.contains(each.phase()))
                 .mapToLong(InFlightRange::count)
                 .sum();
-        return (int) Math.min(Integer.MAX_VALUE, offsets);
+        return (int) Math.min(Integer.MAX_VALUE, offsets + more);
     }
 }

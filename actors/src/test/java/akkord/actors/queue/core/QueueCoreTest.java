@@ -42,7 +42,9 @@ class QueueCoreTest {
             workers.forEach(worker -> worker.poll(10));
             arrive(1, 0, 0, NEVER);
         }
-        assertThat(workers).map(worker -> worker.got).containsExactly(List.of(0L, 3L), List.of(1L, 4L), List.of(2L, 5L));
+        assertThat(workers)
+                .map(worker -> worker.got)
+                .containsExactly(List.of(0L, 3L), List.of(1L, 4L), List.of(2L, 5L));
     }
 
     @Test
@@ -83,7 +85,9 @@ class QueueCoreTest {
         worker.settle(1, Outcome.RELEASE);
         worker.poll(10);
         assertThat(worker.got).containsExactly(0L, 1L);
-        assertThat(counts()).extracting(QueueCounts::acknowledgedTotal, QueueCounts::deadTotal).containsExactly(1L, 2L);
+        assertThat(counts())
+                .extracting(QueueCounts::acknowledgedTotal, QueueCounts::deadTotal)
+                .containsExactly(1L, 2L);
     }
 
     @Test
@@ -162,7 +166,10 @@ class QueueCoreTest {
 
         assertThat(counts().delayed()).isBetween(1_000_000L, 1_002_000L).isEven();
         QueueSnapshot.StoredBacklog stored = core.snapshot().backlog();
-        assertThat(stored.open().length + stored.dueTimes().stream().mapToLong(chunk -> chunk.length + 24).sum())
+        assertThat(stored.open().length
+                        + stored.dueTimes().stream()
+                                .mapToLong(chunk -> chunk.length + 24)
+                                .sum())
                 .isLessThan(10_000_000);
     }
 
@@ -176,7 +183,8 @@ class QueueCoreTest {
     }
 
     private LogReport next(long count, List<Arrival> arrivals) {
-        return new LogReport(0, 0, position.end(), position.leaderEpoch(), position.end(), position.end() + count, arrivals);
+        return new LogReport(
+                0, 0, position.end(), position.leaderEpoch(), position.end(), position.end() + count, arrivals);
     }
 
     private void report(LogReport report) {

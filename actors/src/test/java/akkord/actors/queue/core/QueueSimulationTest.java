@@ -55,7 +55,8 @@ class QueueSimulationTest {
             new SimulatedQueue(seed, fault).run();
             return false;
         } catch (AssertionError broken) {
-            System.out.println(fault + " found with seed " + seed + ": " + broken.getMessage().strip().lines().findFirst().orElse(""));
+            System.out.println(fault + " found with seed " + seed + ": "
+                    + broken.getMessage().strip().lines().findFirst().orElse(""));
             return true;
         } catch (IllegalStateException crashed) {
             return false;

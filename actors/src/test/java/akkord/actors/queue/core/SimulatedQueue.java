@@ -180,7 +180,8 @@ final class SimulatedQueue {
             if (effect instanceof QueueEffect.Answer answer) answer.to().accept(answer.reply());
             else if (effect instanceof QueueEffect.CopyLetters copy)
                 later(() -> {
-                    List<Span> copied = copy.offsets().subList(0, random.nextInt(copy.offsets().size() + 1));
+                    List<Span> copied = copy.offsets()
+                            .subList(0, random.nextInt(copy.offsets().size() + 1));
                     Span.forEach(copied, facts::letterWritten);
                     asking.lettersCopied(copied, keeperNow());
                 });

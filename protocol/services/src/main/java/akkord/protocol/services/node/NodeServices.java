@@ -1,14 +1,8 @@
 package akkord.protocol.services.node;
 
-import akkord.protocol.backup.BackupHolds;
-import java.util.function.Supplier;
-import com.google.common.base.Suppliers;
-import akkord.protocol.services.queue.guard.GuardedQueues;
-import akkord.protocol.services.queue.durable.DurableSettings;
-import akkord.protocol.services.queue.durable.DurableContext;
-import akkord.protocol.services.queue.durable.DurableQueues;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.grpc.health.v1.Health;
@@ -55,6 +49,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.consume.ConsumeCall;
 import akkord.protocol.services.consume.ConsumeContext;
 import akkord.protocol.services.consume.ConsumeSettings;
+import akkord.protocol.services.consume.DelayScan;
 import akkord.protocol.services.consume.GroupStarts;
 import akkord.protocol.services.deadletter.DeadLetterContext;
 import akkord.protocol.services.deadletter.DeadLetterCopy;
@@ -72,6 +67,10 @@ import akkord.protocol.services.produce.ProducerService;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.queue.durable.DurableContext;
+import akkord.protocol.services.queue.durable.DurableQueues;
+import akkord.protocol.services.queue.durable.DurableSettings;
+import akkord.protocol.services.queue.guard.GuardedQueues;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.security.SecurityService;
 import akkord.protocol.services.topic.TopicContext;
@@ -82,10 +81,13 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.DelayedRecords;
+import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,6 +108,7 @@ public final class NodeServices {
     private final HealthService health;
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
+    private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
@@ -142,12 +145,14 @@ public final class NodeServices {
         all.add(new Service<>(
                 Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
+        delayedRecords = new DelayScan(context.metadata(), fetch);
         durableQueues = Suppliers.memoize(
                 () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
         GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients = new Clients(system, client -> new GuardedQueues(durableQueues().open(), client.login(), guards));
+        clients =
+                new Clients(system, client -> new GuardedQueues(durableQueues().open(), client.login(), guards));
     }
 
     /**
@@ -198,6 +203,11 @@ public final class NodeServices {
     /** Writes dead letters with the same fetch and produce services that clients use. Works while the doors are closed. */
     public DeadLetters deadLetters() {
         return deadLetters;
+    }
+
+    /** Reads delay headers for the keepers of share groups. Checks no rights. */
+    public DelayedRecords delayedRecords() {
+        return delayedRecords;
     }
 
     /** Checks no rights. Built at the first call, so that a node without queues loads none of their classes. */

@@ -1,6 +1,5 @@
 package akkord.protocol.services.rights;
 
-import akkord.protocol.security.Rights;
 import static akkord.protocol.security.Operation.ALTER;
 import static akkord.protocol.security.Operation.ALTER_CONFIGS;
 import static akkord.protocol.security.Operation.DELETE;
@@ -36,6 +35,7 @@ import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.security.Rights;
 import akkord.protocol.services.rights.MethodRow.Audience;
 import java.util.Arrays;
 import java.util.Map;
@@ -80,7 +80,8 @@ public final class MethodRights {
                     .mutates((DeleteTopicRequest in, PartitionCounts counts) -> counts.deleted(in.getName())),
             row("Topics/AlterConfig")
                     .needs(ALTER_CONFIGS, TOPIC, AlterTopicConfigRequest::getName)
-                    .checks((Rights rights, AlterTopicConfigRequest in) -> RequestChecks.deadLetterQueue(rights, in.getSetMap()))
+                    .checks((Rights rights, AlterTopicConfigRequest in) ->
+                            RequestChecks.deadLetterQueue(rights, in.getSetMap()))
                     .shows(VisibleParts::alteredTopic),
             row("Topics/AddPartitions")
                     .needs(ALTER, TOPIC, AddPartitionsRequest::getName)

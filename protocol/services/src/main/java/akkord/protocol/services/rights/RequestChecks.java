@@ -1,7 +1,5 @@
 package akkord.protocol.services.rights;
 
-import java.util.Map;
-import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.grpc.v1.AcknowledgedRange;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -9,9 +7,11 @@ import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Checks of rights that depend on a request's contents. Each throws a RefusedException. */

@@ -1,19 +1,19 @@
 package akkord.protocol.door.kafka.rights;
 
-import java.util.Map;
-import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.handler.Ids;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;

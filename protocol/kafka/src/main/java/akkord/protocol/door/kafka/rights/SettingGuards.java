@@ -1,7 +1,5 @@
 package akkord.protocol.door.kafka.rights;
 
-import java.util.function.Function;
-import java.util.Collection;
 import static akkord.protocol.door.kafka.rights.Inspection.only;
 import static akkord.protocol.door.kafka.rights.Inspection.take;
 import static akkord.protocol.door.kafka.rights.Inspection.with;
@@ -12,7 +10,9 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;

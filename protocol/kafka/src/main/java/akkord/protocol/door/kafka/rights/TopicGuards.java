@@ -1,8 +1,5 @@
 package akkord.protocol.door.kafka.rights;
 
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import java.util.Map;
-import akkord.protocol.queue.QueueConfig;
 import static akkord.protocol.door.kafka.rights.Inspection.TOPIC_DENIED;
 import static akkord.protocol.door.kafka.rights.Inspection.take;
 import static akkord.protocol.door.kafka.rights.Inspection.with;
@@ -20,6 +17,7 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
