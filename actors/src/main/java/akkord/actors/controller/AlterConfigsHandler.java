@@ -114,7 +114,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
             refuseIfInvalid(TopicConfigSchema.validate(settings));
-            QueueTopics.checkChange(topic, topic.partitions().size(), settings);
+            QueueTopics.check(state, name, topic.partitions().size(), settings);
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
         }
@@ -154,6 +154,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> present = state.groupConfig().getOrDefault(group, Map.of());
             Map<String, String> settings = groupEdit.apply(present, change);
             refuseIfInvalid(GroupConfigSchema.validate(settings, rules.settings()));
+            if (settings.keySet().stream().anyMatch(name -> name.startsWith("akkord.share.")))
+                refuseIfInvalid(Feature.SHARE_DELAYS.refusalAt(state.featureLevel()));
             if (settings.equals(present)) return;
             int max = rules.limits().groupsWithSettingsMax();
             if (present.isEmpty() && state.groupConfig().size() + newGroups++ >= max)

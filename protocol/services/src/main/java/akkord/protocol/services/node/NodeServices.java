@@ -2,6 +2,7 @@ package akkord.protocol.services.node;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.grpc.health.v1.Health;
@@ -49,6 +50,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.consume.ConsumeCall;
 import akkord.protocol.services.consume.ConsumeContext;
 import akkord.protocol.services.consume.ConsumeSettings;
+import akkord.protocol.services.consume.DelayScan;
 import akkord.protocol.services.consume.GroupStarts;
 import akkord.protocol.services.deadletter.DeadLetterContext;
 import akkord.protocol.services.deadletter.DeadLetterCopy;
@@ -83,6 +85,7 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.websocket.WebSocketEndpoint;
 import com.google.common.base.Suppliers;
 import java.net.InetAddress;
@@ -111,6 +114,7 @@ public final class NodeServices {
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
     private final Supplier<SharedReader> sharedReader;
+    private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
@@ -151,6 +155,7 @@ public final class NodeServices {
         all.add(new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
+        delayedRecords = new DelayScan(context.metadata(), fetch);
         durableQueues = Suppliers.memoize(
                 () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
         GuardContext guards = guards(system, context, settings);
@@ -229,6 +234,11 @@ public final class NodeServices {
         return deadLetters;
     }
 
+    /** Reads delay headers for the keepers of share groups. Checks no rights. */
+    public DelayedRecords delayedRecords() {
+        return delayedRecords;
+    }
+
     /** Checks no rights. Built at the first call, so that a node without queues loads none of their classes. */
     public DurableQueues durableQueues() {
         return durableQueues.get();
@@ -251,6 +261,7 @@ public final class NodeServices {
                 fetch,
                 produce::produceNumbered,
                 NodeMemory.of(system),
+                BackupHolds.of(system),
                 system.executionContext(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
                 DurableSettings.from(

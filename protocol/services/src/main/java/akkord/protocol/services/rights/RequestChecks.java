@@ -11,6 +11,7 @@ import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Checks of rights that depend on a request's contents. Each throws a RefusedException. */
@@ -46,7 +47,12 @@ final class RequestChecks {
 
     static void createTopic(Rights rights, CreateTopicRequest request) {
         onTopicOrCluster(rights, Operation.CREATE, request.getName());
-        QueueConfig.deadLetterTopic(request.getConfigMap())
+        deadLetterQueue(rights, request.getConfigMap());
+    }
+
+    /** Nodes will write a queue's dead letters on behalf of the caller who defines it. */
+    static void deadLetterQueue(Rights rights, Map<String, String> topicConfig) {
+        QueueConfig.deadLetterTopic(topicConfig)
                 .ifPresent(topic -> rights.require(Operation.WRITE, Resource.topic(topic)));
     }
 
