@@ -15,7 +15,13 @@ public final class Schedule {
 
     public static final long NEVER = Long.MAX_VALUE;
 
-    private static final int CHUNK_TIMERS_MAX = 64;
+    private static final int CHUNK_BYTES_MAX = 256;
+    private static final int TIMER_BYTES_MAX = 3 * Varints.BYTES_MAX;
+
+    /** How many timers go into a chunk that is packed anew. */
+    private static final int CHUNK_TIMERS = 24;
+
+    private static final Timer ORIGIN = new Timer(0, new Span(0, 0));
 
     private record Timer(long atMillis, Span span) {}
 
@@ -35,25 +41,14 @@ public final class Schedule {
     }
 
     public void add(long atMillis, Span span) {
-        if (chunks.isEmpty()) {
-            chunks.add(pack(List.of(new Timer(atMillis, span))));
-            size++;
-            return;
-        }
+        if (chunks.isEmpty()) chunks.add(new byte[0]);
         int index = chunkFor(atMillis);
-        List<Timer> timers = unpack(chunks.get(index));
-        int at = timers.size();
-        while (at > 0 && timers.get(at - 1).atMillis > atMillis) at--;
-        Timer before = at == 0 ? null : timers.get(at - 1);
-        if (before != null && before.atMillis == atMillis && before.span.end() == span.first())
-            timers.set(at - 1, new Timer(atMillis, new Span(before.span.first(), before.span.count() + span.count())));
-        else {
-            timers.add(at, new Timer(atMillis, span));
-            size++;
-        }
-        int kept = timers.size() > CHUNK_TIMERS_MAX ? timers.size() / 2 : timers.size();
-        chunks.set(index, pack(timers.subList(0, kept)));
-        if (kept < timers.size()) chunks.add(index + 1, pack(timers.subList(kept, timers.size())));
+        byte[] chunk = insert(chunks.get(index), new Timer(atMillis, span));
+        chunks.set(index, chunk);
+        if (chunk.length <= CHUNK_BYTES_MAX) return;
+        List<Timer> timers = unpack(chunk);
+        chunks.set(index, pack(timers.subList(0, timers.size() / 2)));
+        chunks.add(index + 1, pack(timers.subList(timers.size() / 2, timers.size())));
     }
 
     /** Removes the timers up to {@code nowMillis}, inclusive. The action must not change this schedule. */
@@ -81,7 +76,7 @@ public final class Schedule {
             for (Timer timer : unpack(chunk)) {
                 Span span = part.apply(timer.span);
                 if (span.count() > 0) kept.add(new Timer(timer.atMillis, span));
-                if (kept.size() == CHUNK_TIMERS_MAX) appendChunk(kept);
+                if (kept.size() == CHUNK_TIMERS) appendChunk(kept);
             }
         if (!kept.isEmpty()) appendChunk(kept);
     }
@@ -124,30 +119,59 @@ public final class Schedule {
         return Varints.read(ByteBuffer.wrap(chunks.get(index)));
     }
 
-    private static byte[] pack(List<Timer> timers) {
-        ByteBuffer out = ByteBuffer.allocate(3 * Varints.BYTES_MAX * timers.size());
-        long millis = 0;
-        long first = 0;
-        for (Timer timer : timers) {
-            Varints.write(out, timer.atMillis - millis);
-            Varints.write(out, timer.span.first() - first);
-            Varints.write(out, timer.span.count());
-            millis = timer.atMillis;
-            first = timer.span.first();
+    /** Rewrites only the new timer's neighbours, and copies the other bytes. */
+    private byte[] insert(byte[] chunk, Timer added) {
+        ByteBuffer in = ByteBuffer.wrap(chunk);
+        Timer beforePrevious = ORIGIN;
+        Timer previous = ORIGIN;
+        Timer next = null;
+        int previousAt = 0;
+        int nextAt = 0;
+        while (next == null && in.hasRemaining()) {
+            Timer timer = read(in, previous);
+            if (timer.atMillis > added.atMillis) next = timer;
+            else {
+                beforePrevious = previous;
+                previous = timer;
+                previousAt = nextAt;
+                nextAt = in.position();
+            }
         }
+        boolean joins = nextAt > 0 && previous.atMillis == added.atMillis && previous.span.end() == added.span.first();
+        Timer written = joins
+                ? new Timer(added.atMillis, new Span(previous.span.first(), previous.span.count() + added.span.count()))
+                : added;
+        if (!joins) size++;
+        ByteBuffer out =
+                ByteBuffer.allocate(chunk.length + 2 * TIMER_BYTES_MAX).put(chunk, 0, joins ? previousAt : nextAt);
+        write(out, written, joins ? beforePrevious : previous);
+        if (next != null) write(out, next, written);
+        return Arrays.copyOf(out.put(in).array(), out.position());
+    }
+
+    private static byte[] pack(List<Timer> timers) {
+        ByteBuffer out = ByteBuffer.allocate(TIMER_BYTES_MAX * timers.size());
+        for (int index = 0; index < timers.size(); index++)
+            write(out, timers.get(index), index == 0 ? ORIGIN : timers.get(index - 1));
         return Arrays.copyOf(out.array(), out.position());
     }
 
     private static List<Timer> unpack(byte[] chunk) {
-        List<Timer> timers = new ArrayList<>(CHUNK_TIMERS_MAX + 1);
+        List<Timer> timers = new ArrayList<>();
         ByteBuffer in = ByteBuffer.wrap(chunk);
-        long millis = 0;
-        long first = 0;
-        while (in.hasRemaining()) {
-            millis += Varints.read(in);
-            first += Varints.read(in);
-            timers.add(new Timer(millis, new Span(first, Varints.read(in))));
-        }
+        while (in.hasRemaining()) timers.add(read(in, timers.isEmpty() ? ORIGIN : timers.get(timers.size() - 1)));
         return timers;
+    }
+
+    private static void write(ByteBuffer to, Timer timer, Timer previous) {
+        Varints.write(to, timer.atMillis - previous.atMillis);
+        Varints.write(to, timer.span.first() - previous.span.first());
+        Varints.write(to, timer.span.count());
+    }
+
+    private static Timer read(ByteBuffer from, Timer previous) {
+        long atMillis = previous.atMillis + Varints.read(from);
+        long first = previous.span.first() + Varints.read(from);
+        return new Timer(atMillis, new Span(first, Varints.read(from)));
     }
 }

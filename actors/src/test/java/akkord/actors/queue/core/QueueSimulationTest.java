@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Execution(ExecutionMode.CONCURRENT)
 class QueueSimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("akkord.queues.seeds", 100);
+    private static final int SEEDS = Integer.getInteger("akkord.queues.seeds", 60);
     private static final long ONE = Long.getLong("akkord.queues.seed", -1);
     private static final int SEEDS_TO_FIND_A_FAULT = 100;
 

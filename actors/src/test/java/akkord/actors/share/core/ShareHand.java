@@ -23,6 +23,7 @@ final class ShareHand {
 
     final List<ShareEffect.CopyLetters> copies = new ArrayList<>();
     final List<ShareEffect.LettersLost> lost = new ArrayList<>();
+    final List<ShareEffect.ScanDelays> scans = new ArrayList<>();
     ShareLimits limits = limits(100, 5, 8);
     ShareCore core = new ShareCore(() -> limits);
     ReadableLog log = new ReadableLog(0, 1_000, 0);
@@ -108,6 +109,7 @@ final class ShareHand {
                 if (persist.event() instanceof ShareEvent.Changed changed) givenUp.addAll(changed.letters());
             } else if (effect instanceof ShareEffect.Answer<?> answer) answer.give();
             else if (effect instanceof ShareEffect.CopyLetters copy) copies.add(copy);
+            else if (effect instanceof ShareEffect.ScanDelays scan) scans.add(scan);
             else if (effect instanceof ShareEffect.LettersLost letters) lost.add(letters);
         }
     }
