@@ -163,11 +163,25 @@ class StompTest {
     }
 
     @Test
+    void aDurableSubscriptionNeitherDropsAFailingMessageNorStopsBehindIt() {
+        StompClient client = connect().subscribe("/topic/stubborn", DURABLE).send("/topic/stubborn", "failing");
+        Received failing = client.message();
+        for (int attempt = 0; attempt < 7; attempt++)
+            failing = client.nack(failing).message();
+
+        client.write(frame("SEND", "", "destination:/topic/unmatched").repeat(2500))
+                .send("/topic/stubborn", "behind");
+
+        assertThat(failing.header("x-delivery-count")).isEqualTo("7");
+        assertThat(client.bodies(1)).containsExactly("behind");
+    }
+
+    @Test
     void aDurableSubscriptionHoldsAMessageLongerThanItsGroupsLock() throws Exception {
         try (Admin admin = Admin.create(kafka())) {
             AlterConfigOp lock = new AlterConfigOp(
                     new ConfigEntry("share.record.lock.duration.ms", "3000"), AlterConfigOp.OpType.SET);
-            ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "stomp:s:/topic/held");
+            ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "subscription:s:/topic/held");
             admin.incrementalAlterConfigs(Map.of(group, List.of(lock))).all().get();
         }
         StompClient client = connect().subscribe("/topic/held", DURABLE).send("/topic/held", "slow");

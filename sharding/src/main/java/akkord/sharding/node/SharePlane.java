@@ -14,6 +14,7 @@ import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.share.ShareKey;
+import akkord.protocol.share.SubscriptionGroups;
 import akkord.sharding.group.FirstUse;
 import akkord.sharding.share.DeadLetterSweep;
 import akkord.sharding.share.ShareLink;
@@ -29,6 +30,7 @@ import java.util.function.LongSupplier;
 /** The share-partition entities on this node, and access to those on all nodes. */
 final class SharePlane {
 
+    private static final String DELIVERY_LIMIT = "share.delivery.count.limit";
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
     private final ActorSystem<?> system;
@@ -64,17 +66,21 @@ final class SharePlane {
         ShareSettings settings = ShareSettings.from(config);
         long timersMax = config.getLong("timers-max");
         ShareContext context = new ShareContext(
-                settings, key -> limits(groups.of(key.group()), settings, timersMax), clock, this::copy, this::scan);
+                settings, key -> limits(key.group(), settings, timersMax), clock, this::copy, this::scan);
         ShareSharding.start(system, (key, passivate) -> ShareKeeper.create(context, key, passivate));
         Duration interval = config.getDuration("dead-letters.sweep-interval");
         system.scheduler().scheduleWithFixedDelay(interval, interval, sweep::runIfFirst, system.executionContext());
         sweepSoon(sweep::run);
     }
 
-    private ShareLimits limits(GroupConfig group, ShareSettings settings, long timersMax) {
+    private ShareLimits limits(String name, ShareSettings settings, long timersMax) {
+        GroupConfig group = groups.of(name);
+        boolean isSubscription = SubscriptionGroups.includes(name);
         return new ShareLimits(
                 group.integer("share.partition.max.record.locks"),
-                group.integer("share.delivery.count.limit"),
+                isSubscription && !group.own().containsKey(DELIVERY_LIMIT)
+                        ? SubscriptionGroups.DELIVERIES_MAX
+                        : group.integer(DELIVERY_LIMIT),
                 group.integer("share.record.lock.duration.ms"),
                 group.flag("share.renew.acknowledge.enable"),
                 settings.waitersMax(),
@@ -84,7 +90,8 @@ final class SharePlane {
                         group.number("akkord.share.retry.ms"),
                         group.number("akkord.share.retry.max.ms"),
                         timersMax,
-                        System.currentTimeMillis() - clock.getAsLong()));
+                        System.currentTimeMillis() - clock.getAsLong()),
+                isSubscription);
     }
 
     private CompletionStage<DelayedRecords.Scan> scan(TopicIdPartition partition, long from, int recordsMax) {

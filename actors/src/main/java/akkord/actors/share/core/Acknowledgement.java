@@ -76,7 +76,10 @@ final class Acknowledgement {
 
     private void apply(AckRange acks, InFlightRange range, long now, Changes changes) {
         switch (acks.type()) {
-            case ACCEPT -> changes.accepted(range);
+            case ACCEPT -> {
+                if (limits.get().archivesAccepted()) changes.done(range, Phase.ARCHIVED);
+                else changes.accepted(range);
+            }
             case GAP -> changes.done(range, Phase.ARCHIVED);
             case REJECT -> changes.giveUp(range, Cause.REJECTED);
             case RELEASE -> release.release(range, changes);

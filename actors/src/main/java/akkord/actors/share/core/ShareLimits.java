@@ -11,6 +11,7 @@ package akkord.actors.share.core;
  * @param waitersMax the maximum number of requests that wait for available records
  * @param letters the limits for dead letters
  * @param delays the settings for delayed records and retries
+ * @param archivesAccepted whether accepted records are archived, so that an unfinished one does not hold back later ones
  */
 public record ShareLimits(
         int recordLocksMax,
@@ -19,7 +20,20 @@ public record ShareLimits(
         boolean renews,
         int waitersMax,
         LetterLimits letters,
-        DelayLimits delays) {
+        DelayLimits delays,
+        boolean archivesAccepted) {
+
+    /** Limits for a group whose accepted records count against {@code recordLocksMax}, as in Kafka. */
+    public ShareLimits(
+            int recordLocksMax,
+            int deliveriesMax,
+            int lockMillis,
+            boolean renews,
+            int waitersMax,
+            LetterLimits letters,
+            DelayLimits delays) {
+        this(recordLocksMax, deliveriesMax, lockMillis, renews, waitersMax, letters, delays, false);
+    }
 
     /** Limits for a group without delays. */
     public ShareLimits(

@@ -9,6 +9,7 @@ import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.share.SubscriptionGroups;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ final class DurableGroup {
     /** The destination is part of the name, so two subscriptions with one id and different patterns do not share their records. */
     DurableGroup(SubscriptionContext context, String subscription, String destination) {
         groups = context.declarations().client().service(Groups.class);
-        name = "stomp:" + subscription + ":" + destination;
+        name = SubscriptionGroups.PREFIX + subscription + ":" + destination;
         timeout = context.settings().durableTimeout();
         afterPause = CompletableFuture.delayedExecutor(
                 POLL_MILLIS, TimeUnit.MILLISECONDS, context.system().executionContext());
