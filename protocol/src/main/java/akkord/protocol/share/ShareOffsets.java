@@ -133,6 +133,11 @@ public final class ShareOffsets {
     public CompletionStage<Deleted> delete(String group) {
         return shares(group).thenCompose(known -> {
             boolean hasStates = known.why() == null && known.phase() == GroupPhase.EMPTY;
+            // The last member could leave before the coordinator gets the deletion, and the states would outlive the
+            // group.
+            if (known.why() == null && !hasStates && known.phase() != GroupPhase.DEAD)
+                return CompletableFuture.completedFuture(
+                        new Deleted(new Refusal(ErrorCode.NON_EMPTY_GROUP, "the group has members: stop them first")));
             // Delete the states first, so that a new group with the same name does not inherit them.
             return hasStates
                     ? forgetStates(group, known.partitions()).thenCompose(changed -> deleteAlone(group, changed))
