@@ -26,6 +26,9 @@ final class QueueLoad implements AutoCloseable {
     /** Enough that every node is likely to lead one, and to have the keeper of one. */
     static final int QUEUES = 6;
 
+    /** Gets a copy of each message. */
+    static final String TOPIC = "/topic/events";
+
     private static final int PROGRESS = 5;
     private static final long DELAY_MILLIS = 1_500;
     private static final Duration WITHIN = Duration.ofSeconds(180);
@@ -35,6 +38,7 @@ final class QueueLoad implements AutoCloseable {
     private final AtomicInteger sent = new AtomicInteger();
     private final AtomicIntegerArray acknowledgedIn = new AtomicIntegerArray(QUEUES);
     private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
+    private final Set<String> confirmedInTopic = ConcurrentHashMap.newKeySet();
     private final Set<String> delivered = ConcurrentHashMap.newKeySet();
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Map<StompClient, Integer> connections = new ConcurrentHashMap<>();
@@ -70,11 +74,18 @@ final class QueueLoad implements AutoCloseable {
         });
     }
 
-    void endAndCheck() throws InterruptedException {
+    /** @param follower has subscribed to {@link #TOPIC} before the load began */
+    void endAndCheck(StompClient follower) throws InterruptedException {
         isSending = false;
         for (Thread sender : senders) sender.join();
         Eventually.holds("every message with a receipt is delivered", WITHIN, () -> delivered.containsAll(confirmed));
         assertThat(broken).isEmpty();
+        List<String> followed = new ArrayList<>();
+        while (!confirmedInTopic.isEmpty()) {
+            followed.add(follower.message().body());
+            confirmedInTopic.remove(followed.get(followed.size() - 1));
+        }
+        assertThat(followed).doesNotHaveDuplicates();
     }
 
     @Override
@@ -96,6 +107,8 @@ final class QueueLoad implements AutoCloseable {
             String body = number + "@" + (System.currentTimeMillis() + delayMillis);
             if (!isReceipt(client.request("SEND", body, destination(queue), "x-delay:" + delayMillis))) return;
             confirmed.add(body);
+            if (!isReceipt(client.request("SEND", body, "destination:" + TOPIC))) return;
+            confirmedInTopic.add(body);
             Pause.of(Duration.ofMillis(200));
         }
     }

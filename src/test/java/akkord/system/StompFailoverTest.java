@@ -4,130 +4,94 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.stomp.StompClient;
 import akkord.system.stomp.StompClient.Received;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** STOMP clients that reconnect to the next node, while one of three nodes is killed and another is stopped. */
+/**
+ * Durable queues and a topic on three nodes, under the load of STOMP clients: node 1 is killed, node 2 is frozen, and node 1 is
+ * stopped. A consumer on node 3 holds a message of several queues all the while.
+ */
 @Tag("faults")
 class StompFailoverTest {
 
     private static final int NODES = 3;
-    private static final int MESSAGES_BETWEEN_FAULTS = 50;
+    private static final int HELD_QUEUES = 4;
     private static final Duration WITHIN = Duration.ofSeconds(180);
 
     private final int firstPort = Ports.freeInARow(NODES);
-    private final AtomicInteger sent = new AtomicInteger();
-    private final Set<String> inQueue = ConcurrentHashMap.newKeySet();
-    private final Set<String> inTopic = ConcurrentHashMap.newKeySet();
-    private final Set<String> delivered = ConcurrentHashMap.newKeySet();
-    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-    private final List<String> deliveredAfterAck = new CopyOnWriteArrayList<>();
-    private final List<String> errors = new CopyOnWriteArrayList<>();
-    private volatile boolean isSending = true;
-    private volatile boolean isConsuming = true;
 
     @Test
-    void everyMessageWithAReceiptIsDeliveredAndNoneAfterItsAckWasConfirmed(@TempDir Path folder) throws Exception {
+    void confirmedMessagesAreDeliveredToOneConsumerAtATimeAndNeverAfterTheirAck(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
         try (RunningCluster cluster = RunningCluster.withStomp(
                         folder,
                         NODES,
                         firstPort,
                         "-Dbroker.default.replication.factor=3",
-                        "-Dbroker.min.insync.replicas=2");
-                StompClient follower = StompClient.open(firstPort + 2).connect().subscribe("/topic/events");
-                StompClient idle = StompClient.open(firstPort + 1).connect()) {
-            List<Thread> senders = new ArrayList<>();
-            for (int node = 0; node < NODES; node++) {
-                senders.add(reconnecting(node, this::send, () -> isSending));
-                reconnecting(node, this::consume, () -> isConsuming);
-            }
-            awaitProgress();
+                        "-Dbroker.min.insync.replicas=2",
+                        "-Dakkord.queue.lease=10s");
+                StompClient holder = connect(3);
+                StompClient rival = connect(3);
+                StompClient follower = connect(3).subscribe(QueueLoad.TOPIC);
+                StompClient frozen = connect(2);
+                QueueLoad load = new QueueLoad(firstPort, NODES)) {
+            Received[] held = new Received[HELD_QUEUES];
+            for (int queue = 0; queue < HELD_QUEUES; queue++) held[queue] = hold(holder, rival, "held-" + queue);
+            hold(frozen, rival, "of-the-frozen-node");
+            load.awaitProgress();
+
             cluster.node(1).kill9();
-            awaitProgress();
+            load.awaitProgress();
             cluster.node(1).restart();
-            Eventually.holds(
-                    "node 2 can stop",
-                    WITHIN,
-                    () -> cluster.node(3).run("cluster", "can-stop", "2").exitCode() == 0);
-            cluster.node(2).stop();
-            awaitProgress();
-            isSending = false;
-            for (Thread sender : senders) sender.join();
 
-            assertThat(idle.read().body()).contains("the node is stopping");
-            Eventually.holds("the queue's messages are delivered", WITHIN, () -> delivered.containsAll(inQueue));
-            assertThat(deliveredAfterAck).as("%s", errors).isEmpty();
-            List<String> followed = new ArrayList<>();
-            while (!inTopic.isEmpty()) {
-                followed.add(follower.message().body());
-                inTopic.remove(followed.get(followed.size() - 1));
+            awaitSpare(cluster, 2);
+            RunningCluster.signal(cluster.node(2), "STOP");
+            Received takenOver = rival.message();
+            assertThat(takenOver.body()).isEqualTo("of-the-frozen-node");
+            assertThat(takenOver.header("redelivered")).isEqualTo("true");
+            load.awaitProgress();
+            load.excuseConnectionsTo(2);
+            RunningCluster.signal(cluster.node(2), "CONT");
+
+            awaitSpare(cluster, 1);
+            try (StompClient idle = connect(1)) {
+                cluster.node(1).stop();
+                assertThat(idle.read().body()).contains("the node is stopping");
             }
-            assertThat(followed).doesNotHaveDuplicates();
-        } finally {
-            isSending = false;
-            isConsuming = false;
+            load.awaitProgress();
+
+            for (Received message : held) holder.ack(message);
+            rival.send("/queue/of-the-frozen-node", "the end");
+            assertThat(rival.message().body()).as("the rival's next message").isEqualTo("the end");
+            load.endAndCheck(follower);
+            System.out.println(load);
         }
     }
 
-    private void awaitProgress() {
-        int goal = acknowledged.size() + MESSAGES_BETWEEN_FAULTS;
-        RunningCluster.await("more messages are acknowledged", () -> acknowledged.size() >= goal);
+    /** The holder gets the queue's one message, and the rival waits for it. */
+    private static Received hold(StompClient holder, StompClient rival, String queue) {
+        holder.send("/queue/" + queue, queue).subscribe("/queue/" + queue, "id:" + queue, "ack:client-individual");
+        Received message = holder.message();
+        rival.subscribe("/queue/" + queue, "id:" + queue);
+        return message;
     }
 
-    /** A body is never sent twice, so a repeated one is the node's doing. */
-    private void send(StompClient client) {
-        while (isSending) {
-            String body = Integer.toString(sent.incrementAndGet());
-            if (!isReceipt(client.request("SEND", body, "destination:/queue/jobs"))) return;
-            inQueue.add(body);
-            if (!isReceipt(client.request("SEND", body, "destination:/topic/events"))) return;
-            inTopic.add(body);
-            Pause.of(Duration.ofMillis(20));
-        }
+    private static void awaitSpare(RunningCluster cluster, int nodeId) {
+        Eventually.holds(
+                "the cluster can spare node " + nodeId,
+                WITHIN,
+                () -> RunningCluster.upAt(cluster.node(3)) == NODES
+                        && cluster.node(3)
+                                        .run("cluster", "can-stop", "" + nodeId)
+                                        .exitCode()
+                                == 0);
     }
 
-    private void consume(StompClient client) {
-        Received subscribed = client.request(
-                "SUBSCRIBE", "", "id:s", "destination:/queue/jobs", "ack:client-individual", "prefetch-count:5");
-        if (!isReceipt(subscribed)) return;
-        for (Received next = client.next(); next.command().equals("MESSAGE"); next = client.next()) {
-            if (acknowledged.contains(next.body())) deliveredAfterAck.add(next.body());
-            delivered.add(next.body());
-            if (!isReceipt(client.request("ACK", "", "id:" + next.header("ack")))) return;
-            acknowledged.add(next.body());
-        }
-    }
-
-    private boolean isReceipt(Received response) {
-        if (!response.command().equals("RECEIPT")) errors.add(response.body());
-        return response.command().equals("RECEIPT");
-    }
-
-    private Thread reconnecting(int firstNode, Consumer<StompClient> work, BooleanSupplier goesOn) {
-        Thread thread = new Thread(() -> {
-            for (int attempt = firstNode; goesOn.getAsBoolean(); attempt++) {
-                try (StompClient client = StompClient.open(firstPort + attempt % NODES)) {
-                    if (client.tryConnect().command().equals("CONNECTED")) work.accept(client);
-                } catch (UncheckedIOException nodeIsAway) {
-                    errors.add(nodeIsAway.getMessage());
-                }
-                Pause.of(Duration.ofMillis(100));
-            }
-        });
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+    private StompClient connect(int nodeId) {
+        return StompClient.open(firstPort + nodeId - 1).connect();
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Timers for spans of offsets, ordered by time. They are packed in immutable chunks, at about eight bytes each, so that a million take
+ * Timers for spans of offsets, ordered by time. They are packed in immutable chunks, at about nine bytes each, so that a million take
  * little heap and a snapshot copies nothing. Adjacent spans with the same time are one timer. Not thread-safe.
  */
 public final class Schedule {
