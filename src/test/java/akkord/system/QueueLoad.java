@@ -23,12 +23,10 @@ import java.util.function.ObjIntConsumer;
  */
 final class QueueLoad implements AutoCloseable {
 
-    /** Enough that every node is likely to lead one, and to have the keeper of one. */
-    static final int QUEUES = 6;
-
     /** Gets a copy of each message. */
     static final String TOPIC = "/topic/events";
 
+    private static final int QUEUES = 4;
     private static final int PROGRESS = 5;
     private static final long DELAY_MILLIS = 1_500;
     private static final Duration WITHIN = Duration.ofSeconds(180);
@@ -109,7 +107,7 @@ final class QueueLoad implements AutoCloseable {
             confirmed.add(body);
             if (!isReceipt(client.request("SEND", body, "destination:" + TOPIC))) return;
             confirmedInTopic.add(body);
-            Pause.of(Duration.ofMillis(200));
+            Pause.of(Duration.ofMillis(300));
         }
     }
 

@@ -1,5 +1,7 @@
 package akkord.actors.queue.core;
 
+import java.util.HashMap;
+import java.util.Map;
 import akkord.actors.queue.core.QueueEvent.Arrived;
 import akkord.actors.queue.core.QueueEvent.Dropped;
 import akkord.actors.queue.core.QueueEvent.Forgotten;
@@ -222,7 +224,8 @@ public final class QueueCore {
     }
 
     private void endConsumersOfEndedProcesses(long nowMillis) {
-        dispatcher.endIf(holder -> hasEnded.test(holder.process), policy(nowMillis));
+        Map<String, Boolean> ended = new HashMap<>();
+        dispatcher.endIf(holder -> ended.computeIfAbsent(holder.process, hasEnded::test), policy(nowMillis));
     }
 
     private long waitingCount() {
