@@ -114,6 +114,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
             refuseIfInvalid(TopicConfigSchema.validate(settings));
+            RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
         }

@@ -125,7 +125,7 @@ public sealed interface ControllerEvent extends ControllerPersisted {
         @Override
         public ControllerState applyTo(ControllerState state) {
             List<TopicImage> changed = topics.entrySet().stream()
-                    .map(entry -> state.existingTopic(entry.getKey()).withConfig(entry.getValue()))
+                    .map(entry -> state.existingTopic(entry.getKey()).withConfig(entry.getValue(), state.version() + 1))
                     .toList();
             return state.withConfigs(changed, nodes, groups, partitions);
         }

@@ -74,6 +74,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
             TopicConfigSchema.validate(topic.config()).ifPresent(refusal -> {
                 throw new RefusedException(refusal);
             });
+            RoutingChecks.check(topic.config(), partitionCount(topic), state.featureLevel());
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);
             Set<Integer> live = state.liveNodes();
             List<PartitionImage> partitions = replicas.stream()
@@ -106,8 +107,13 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                                 + ": names must differ in more than '.' and '_'");
         }
 
+        private int partitionCount(NewTopic topic) {
+            if (!topic.assignment().isEmpty()) return topic.assignment().size();
+            return topic.partitions() == -1 ? rules.settings().numPartitions() : topic.partitions();
+        }
+
         private List<List<Integer>> place(NewTopic topic) {
-            int partitions = topic.partitions() == -1 ? rules.settings().numPartitions() : topic.partitions();
+            int partitions = partitionCount(topic);
             int replicas = topic.replicationFactor() == -1
                     ? rules.settings().defaultReplicationFactor()
                     : topic.replicationFactor();

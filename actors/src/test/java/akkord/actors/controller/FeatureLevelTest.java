@@ -68,6 +68,16 @@ class FeatureLevelTest {
         assertThat(refusedSettingsOfNodes()).isEmpty();
     }
 
+    @Test
+    void routingRulesWaitForTheUpgrade() {
+        givenARolledCluster();
+        cluster.create(Fixtures.topic("orders"));
+        ConfigOp rule = Fixtures.set("akkord.routing.by", "round-robin");
+        assertThat(cluster.alter("orders", rule).get(0).why().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        raise(FeatureLevel.NEWEST);
+        assertThat(cluster.alter("orders", rule).get(0).why()).isNull();
+    }
+
     private static Stream<ConfigKey> changeable() {
         return BrokerConfigSchema.keys().stream().filter(ConfigKey::dynamic);
     }

@@ -18,6 +18,12 @@ final class TopicConfigKeys {
     private static final String FOREVER = Long.toString(Long.MAX_VALUE);
 
     static final List<ConfigKey> ALL = List.of(
+            key(RoutingSettings.BY, STRING, "key", """
+                    What chooses the partition of a record that names none: `key`, `round-robin`, `header:NAME`, or \
+                    `json:POINTER` for a field of the value. Kafka's clients choose for themselves. Akkord's own.""").inEffect(),
+            key(RoutingSettings.VALUES, LIST, "", """
+                    Partitions for particular values of `akkord.routing.by`, such as `eu:0,us:1-3,*:4`. Without `*`, \
+                    other values are hashed over all partitions. Akkord's own.""").inEffect(),
             key("akkord.topic.retention.bytes", LONG, "-1", """
                     Bytes that all partitions of the topic may take together, each counted once, before the oldest \
                     segments are deleted, in whichever partition they are; -1 is no limit. Akkord's own.""").atLeast(-1).inEffect(),

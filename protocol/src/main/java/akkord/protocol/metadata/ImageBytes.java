@@ -1,5 +1,6 @@
 package akkord.protocol.metadata;
 
+import akkord.protocol.config.RoutingSettings;
 import java.util.Map;
 
 /** Estimates the serialized size of parts of the image. Overestimates, so that a limit checked with it really holds. */
@@ -12,6 +13,10 @@ public final class ImageBytes {
                 + topic.name().length()
                 + of(topic.config())
                 + 50L * topic.expansions().size();
+        for (TopicImage.RoutingChange change : topic.routingChanges()) {
+            RoutingSettings before = change.before();
+            bytes += 60 + (before == null ? 0 : 3L * (before.by().length() + before.values().length()));
+        }
         for (PartitionImage partition : topic.partitions()) bytes += of(partition);
         return bytes;
     }

@@ -1,10 +1,12 @@
 package akkord.protocol.metadata;
 
+import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.TopicId;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One topic.
@@ -12,6 +14,7 @@ import java.util.Map;
  * @param config only what was set on the topic itself
  * @param partitions by partition number
  * @param expansions the last additions of partitions, oldest first; an older Akkord stores and sends none
+ * @param routingChanges the last changes of the routing settings, oldest first
  */
 public record TopicImage(
         String name,
@@ -19,27 +22,42 @@ public record TopicImage(
         boolean internal,
         Map<String, String> config,
         List<PartitionImage> partitions,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Expansion> expansions) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Expansion> expansions,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RoutingChange> routingChanges) {
 
     private static final int EXPANSIONS_MAX = 32;
+    private static final int ROUTING_CHANGES_MAX = 4;
 
     /** @param version of the first image with the added partitions */
     public record Expansion(long version, int partitionsBefore) {}
+
+    /**
+     * @param version of the first image with the new settings
+     * @param before null if those settings, and all earlier ones, are no longer kept
+     */
+    public record RoutingChange(long version, @Nullable RoutingSettings before) {}
 
     public TopicImage {
         config = Map.copyOf(config);
         partitions = List.copyOf(partitions);
         expansions = expansions == null ? List.of() : List.copyOf(expansions);
+        routingChanges = routingChanges == null ? List.of() : List.copyOf(routingChanges);
     }
 
     /** A topic that has never gained partitions. */
     public TopicImage(
             String name, TopicId id, boolean internal, Map<String, String> config, List<PartitionImage> partitions) {
-        this(name, id, internal, config, partitions, List.of());
+        this(name, id, internal, config, partitions, List.of(), List.of());
     }
 
-    public TopicImage withConfig(Map<String, String> newConfig) {
-        return new TopicImage(name, id, internal, newConfig, partitions, expansions);
+    /** @param version of the first image that has the new settings */
+    public TopicImage withConfig(Map<String, String> newConfig, long version) {
+        List<RoutingChange> history = new ArrayList<>(routingChanges);
+        RoutingSettings before = RoutingSettings.of(config);
+        if (!before.equals(RoutingSettings.of(newConfig))) history.add(new RoutingChange(version, before));
+        if (history.size() > ROUTING_CHANGES_MAX + 1) history.remove(0);
+        if (history.size() > ROUTING_CHANGES_MAX) history.set(0, new RoutingChange(history.get(0).version(), null));
+        return new TopicImage(name, id, internal, newConfig, partitions, expansions, history);
     }
 
     /** With {@code more} after the partitions there are. @param version of the first image that has them */
@@ -49,11 +67,11 @@ public record TopicImage(
         List<Expansion> history = new ArrayList<>(expansions);
         history.add(new Expansion(version, partitions.size()));
         if (history.size() > EXPANSIONS_MAX) history.remove(0);
-        return new TopicImage(name, id, internal, config, all, history);
+        return new TopicImage(name, id, internal, config, all, history, routingChanges);
     }
 
     public TopicImage withPartitions(List<PartitionImage> newPartitions) {
-        return new TopicImage(name, id, internal, config, newPartitions, expansions);
+        return new TopicImage(name, id, internal, config, newPartitions, expansions, routingChanges);
     }
 
     /**
@@ -63,5 +81,14 @@ public record TopicImage(
     public int partitionCountAt(long version) {
         for (Expansion expansion : expansions) if (expansion.version() > version) return expansion.partitionsBefore();
         return partitions.size();
+    }
+
+    /**
+     * The routing settings in the image of that version, or at the topic's creation if that was later. Null if they have changed
+     * more than {@value #ROUTING_CHANGES_MAX} times since.
+     */
+    public @Nullable RoutingSettings routingAt(long version) {
+        for (RoutingChange change : routingChanges) if (change.version() > version) return change.before();
+        return RoutingSettings.of(config);
     }
 }

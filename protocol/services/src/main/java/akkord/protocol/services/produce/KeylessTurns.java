@@ -18,9 +18,13 @@ final class KeylessTurns {
 
     /** A partition's number, the next at each call. */
     int next(TopicId topic, int partitions) {
+        return Math.floorMod(next(topic), partitions);
+    }
+
+    /** A number that is one higher at each call, and may be negative. */
+    int next(TopicId topic) {
         AtomicInteger turn = byTopic.get(topic);
-        if (turn == null) turn = begin(topic);
-        return Math.floorMod(turn.getAndIncrement(), partitions);
+        return (turn == null ? begin(topic) : turn).getAndIncrement();
     }
 
     /** Starts at a partition that depends on the topic; otherwise a freshly started node would favour partition 0. */

@@ -9,6 +9,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.BatchesPart;
+import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.metadata.Feature;
@@ -39,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one request's records: sorted by partition, a message to each partition, one answer for all. */
@@ -62,7 +64,7 @@ public final class ProduceCall {
     private final TransactionsSettings transactions;
     private final MetadataCache metadata;
     private final ProducerIds ids;
-    private final KeylessTurns turns = new KeylessTurns();
+    private final Routers routers;
     private final SharedProducer shared = new SharedProducer(this::producer);
 
     public ProduceCall(ActorSystem<?> system, ProduceContext context) {
@@ -70,6 +72,7 @@ public final class ProduceCall {
         this.creation = context.creation();
         this.configs = context.configs();
         this.led = context.leaders();
+        this.routers = new Routers(partition -> led.find(partition) != null);
         this.elsewhere = new RemoteProduce(
                 context.peers(), new LeaderWatch(context.metadata(), led, system.executionContext()), settings);
         this.answering = system.executionContext();
@@ -193,9 +196,8 @@ public final class ProduceCall {
             TopicImage topic, ProduceRequest request, Acks acks, WritingCall call, Appender appender) {
         TransactionPosition position =
                 request.hasTransaction() ? call.positions().next(request.getTransaction()) : null;
-        int partitions = position == null ? topic.partitions().size() : position.partitions(topic);
-        int keyless = position == null ? nextKeyless(topic) : position.keyless(topic);
-        ProducePlan plan = ProducePlan.of(request, partitions, keyless, configs.of(topic), System.currentTimeMillis());
+        ToIntFunction<NewRecord> router = position == null ? routers.of(topic) : routers.of(topic, position);
+        ProducePlan plan = ProducePlan.of(request, router, configs.of(topic), System.currentTimeMillis());
         TransactionPosition behind = position == null ? null : position.number(topic, plan.batches());
         if (behind != null) call.positions().written(behind);
         long timeoutMillis = timeoutMillis(request.getTimeoutMs());
@@ -248,17 +250,6 @@ public final class ProduceCall {
         CompletableFuture<AppendResult> result = new CompletableFuture<>();
         local.actor().tell(new PartitionCommand.Append(BatchBytes.of(batches), acks, deadlineMillis, result::complete));
         return result;
-    }
-
-    /** The next partition in round-robin order, preferring those that this node leads. One request forms one batch. */
-    private int nextKeyless(TopicImage topic) {
-        int partitions = topic.partitions().size();
-        int turn = turns.next(topic.id(), partitions);
-        for (int i = 0; i < partitions; i++) {
-            int candidate = (turn + i) % partitions;
-            if (led.find(new TopicPartition(topic.name(), candidate)) != null) return candidate;
-        }
-        return turn;
     }
 
     /** The answer in a stream to a request that failed as a whole. */

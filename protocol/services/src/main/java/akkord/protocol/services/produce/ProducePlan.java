@@ -2,7 +2,6 @@ package akkord.protocol.services.produce;
 
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
-import akkord.protocol.codec.PartitionHash;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +32,17 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
     private static final int FIRST_BATCH_BYTES_MAX = 64 << 10;
 
     /**
-     * @param keyless where records without a key go
+     * @param router chooses the partition of each record, unless the request names one
      * @throws RefusedException a record is too large for the topic
      */
-    static ProducePlan of(ProduceRequest request, int partitions, int keyless, TopicSettings settings, long nowMillis) {
+    static ProducePlan of(ProduceRequest request, ToIntFunction<NewRecord> router, TopicSettings settings, long nowMillis) {
         int[] partitionOf = new int[request.getRecordsCount()];
         long[] timestamps = new long[partitionOf.length];
         BatchCompression codec = codec(request, settings);
         Map<Integer, Batches> byPartition = new LinkedHashMap<>();
         for (int i = 0; i < partitionOf.length; i++) {
             NewRecord record = request.getRecords(i);
-            partitionOf[i] = partition(request, record, partitions, keyless);
+            partitionOf[i] = request.hasPartition() ? request.getPartition() : router.applyAsInt(record);
             timestamps[i] = record.hasTimestampMs() ? record.getTimestampMs() : nowMillis;
             byPartition
                     .computeIfAbsent(partitionOf[i], number -> new Batches(codec, settings.maxMessageBytes()))
@@ -57,11 +57,6 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
     ByteBuffer batchesOf(int partition) {
         return Objects.requireNonNull(batches.get(partition), "records go there")
                 .slice();
-    }
-
-    private static int partition(ProduceRequest request, NewRecord record, int partitions, int keyless) {
-        if (request.hasPartition()) return request.getPartition();
-        return record.hasKey() ? PartitionHash.partition(record.getKey().toByteArray(), partitions) : keyless;
     }
 
     /** The topic's codec if it prescribes one, otherwise the request's. */

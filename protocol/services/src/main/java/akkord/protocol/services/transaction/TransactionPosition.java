@@ -1,6 +1,7 @@
 package akkord.protocol.services.transaction;
 
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.RequestNumber;
@@ -109,10 +110,28 @@ public record TransactionPosition(String transactionalId, TransactionState state
         return imageVersion() == 0 ? topic.partitions().size() : topic.partitionCountAt(imageVersion());
     }
 
+    /**
+     * The topic's routing settings when the transaction began. As with {@link #partitions}, a retry must get the same answer.
+     *
+     * @throws RefusedException if the metadata no longer has them
+     */
+    public RoutingSettings routing(TopicImage topic) {
+        RoutingSettings settings = topic.routingAt(imageVersion());
+        if (settings != null) return settings;
+        throw new RefusedException(
+                ErrorCode.INVALID_TXN_STATE,
+                "the routing rule of topic \"" + topic.name() + "\" has changed too often since the transaction \""
+                        + transactionalId + "\" began: abort the transaction, and write its records again");
+    }
+
     /** Where this request's records without a key go: to one partition after the other. */
     public int keyless(TopicImage topic) {
-        int turn = transactionalId.hashCode() + topic.name().hashCode() + epoch() + state.getRequests();
-        return Math.floorMod(turn, partitions(topic));
+        return Math.floorMod(turn(topic), partitions(topic));
+    }
+
+    /** A number that is one higher for each request and each transaction. */
+    public int turn(TopicImage topic) {
+        return transactionalId.hashCode() + topic.name().hashCode() + epoch() + state.getRequests();
     }
 
     /**

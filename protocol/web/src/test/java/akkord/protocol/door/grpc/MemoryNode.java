@@ -224,7 +224,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
         config.values().removeIf(value -> value == null);
         Optional<Refusal> why = TopicConfigSchema.validate(config);
         if (why.isPresent()) return new TopicResult(change.topic(), null, 0, 0, image.version(), why.get());
-        publish(topic.withConfig(config));
+        publish(topic.withConfig(config, image.version() + 1));
         return done(change.topic(), topic.partitions().size());
     }
 

@@ -11,6 +11,8 @@ import akkord.protocol.grpc.v1.AbortTransactionResponse;
 import akkord.protocol.grpc.v1.Acks;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AddPartitionsResponse;
+import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.AlterTopicConfigResponse;
 import akkord.protocol.grpc.v1.BeginTransactionRequest;
 import akkord.protocol.grpc.v1.BeginTransactionResponse;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
@@ -369,6 +371,51 @@ class TransactionCallsTest extends DoorCalls {
                             .build()),
                     Code.NOT_FOUND,
                     "it has 2");
+    }
+
+    @Test
+    void aRetryKeepsItsPartitionsWhenTheRoutingRuleChangesAndTheNextTransactionUsesTheNewRule() {
+        create("rerouted", 3, "akkord.routing.by", "round-robin");
+        ProduceRequest.Builder request =
+                ProduceRequest.newBuilder().setTopic("rerouted").setTransaction(begin("router"));
+        for (int i = 0; i < 6; i++) request.addRecords(record("same", "v"));
+        ProduceResponse lost = produce(request.build());
+        assertThat(lost.getPositionsList()).extracting(RecordPosition::getPartition).contains(0, 1, 2);
+        routeAllTo("rerouted", 2);
+
+        ProduceResponse retried = produce(request.build());
+
+        assertThat(retried.getPositionsList())
+                .extracting(RecordPosition::getPartition, RecordPosition::getOffset)
+                .isEqualTo(lost.getPositionsList().stream()
+                        .map(each -> tuple(each.getPartition(), each.getOffset()))
+                        .toList());
+        request.setTransaction(commit(retried.getTransaction()));
+        assertThat(produce(request.build()).getPositionsList())
+                .extracting(RecordPosition::getPartition)
+                .containsOnly(2);
+    }
+
+    @Test
+    void aTransactionThatIsOlderThanTheKeptRoutingRulesMustAbort() {
+        create("restless", 5);
+        ProduceRequest request = in(begin("outdated"), "restless", "a");
+        for (int partition = 0; partition < 4; partition++) routeAllTo("restless", partition);
+        produce(request);
+        routeAllTo("restless", 4);
+
+        assertRefused(refusedProduce(request), Code.FAILED_PRECONDITION, "has changed too often");
+    }
+
+    private static void routeAllTo(String topic, int partition) {
+        door.call(
+                "akkord.v1.Topics/AlterConfig",
+                AlterTopicConfigRequest.newBuilder()
+                        .setName(topic)
+                        .putSet("akkord.routing.by", "key")
+                        .putSet("akkord.routing.values", "*:" + partition)
+                        .build(),
+                AlterTopicConfigResponse.getDefaultInstance());
     }
 
     @Test

@@ -1,0 +1,24 @@
+package akkord.protocol.config;
+
+import java.util.Map;
+
+/**
+ * The text of a topic's two routing settings, as the metadata stores it. {@link RoutingRule#parse} gives it meaning.
+ *
+ * @param by the value of {@value #BY}
+ * @param values the value of {@value #VALUES}
+ */
+public record RoutingSettings(String by, String values) {
+
+    public static final String BY = "akkord.routing.by";
+    public static final String VALUES = "akkord.routing.values";
+
+    public static final RoutingSettings DEFAULT = new RoutingSettings("key", "");
+
+    public static RoutingSettings of(Map<String, String> topicConfig) {
+        String by = topicConfig.get(BY);
+        String values = topicConfig.get(VALUES);
+        if (by == null && values == null) return DEFAULT;
+        return new RoutingSettings(by == null ? DEFAULT.by : by.trim(), values == null ? "" : values.trim());
+    }
+}
