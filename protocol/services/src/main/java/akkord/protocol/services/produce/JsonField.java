@@ -11,10 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads one field of JSON documents, without building a tree and without reading past the field. Thread-safe. */
 final class JsonField {
 
-    /** Without a shared table of field names, which would keep clients' data on the heap. Input is always UTF-8. */
+    /** Without a shared table of field names, which would keep clients' data on the heap. */
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .build();
 
     /** A schema registry's serializers put a zero byte and a four-byte schema id before the document. */
@@ -34,7 +33,7 @@ final class JsonField {
     ByteString in(ByteString document) {
         boolean hasSchemaId = document.size() > SCHEMA_PREFIX_BYTES && document.byteAt(0) == 0;
         ByteString json = hasSchemaId ? document.substring(SCHEMA_PREFIX_BYTES) : document;
-        try (JsonParser parser = JSON.createParser(json.toByteArray())) {
+        try (JsonParser parser = JSON.createParser(json.toStringUtf8())) {
             parser.nextToken();
             for (JsonPointer step = pointer; !step.matches(); step = step.tail()) if (!enter(parser, step)) return null;
             JsonToken found = parser.currentToken();
