@@ -44,6 +44,7 @@ class LayeringTest {
         "akkord.persistence.log.scrub..",
         "akkord.protocol.domain..",
         "akkord.protocol.producer..",
+        "akkord.protocol.services.queue.temporary.core..",
         "akkord.protocol.metadata.."
     };
 

@@ -22,6 +22,7 @@ public enum Feature {
     PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins"),
     QUEUES(4, "durable queues"),
     ROUTING_RULES(4, "routing rules of topics"),
+    TEMPORARY_QUEUES(4, "temporary queues"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 

@@ -24,6 +24,8 @@ public enum Pool {
     IN_FLIGHT(Area.HEAP, 16),
     /** Records that were read ahead for HTTP's streams, sockets and consumers. */
     HTTP_RECORDS(Area.HEAP, 4),
+    /** Temporary queues with their messages. Never waits. */
+    TEMPORARY_QUEUES(Area.HEAP, 4),
     /** The objects of decoded Kafka requests. */
     KAFKA_DECODED(Area.HEAP, 8),
     /** Batches that other nodes have forwarded. Never waits for clients of this node. */

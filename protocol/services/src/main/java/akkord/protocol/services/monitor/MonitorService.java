@@ -45,6 +45,7 @@ public final class MonitorService implements Monitor {
 
     private final MonitorContext context;
     private final List<Reporter> reporters = new CopyOnWriteArrayList<>();
+    private final Supplier<CompletionStage<List<Family>>> queueMetrics;
     private final Semaphore calls;
     private final Usages usages;
     private final Sampler sampler;
@@ -53,8 +54,10 @@ public final class MonitorService implements Monitor {
     private final Supplier<PositionLags> positions;
     private final Supplier<GroupLags> lags;
 
-    public MonitorService(MonitorContext context) {
+    /** @param queueMetrics the metrics of work queues, which take requests to measure */
+    public MonitorService(MonitorContext context, Supplier<CompletionStage<List<Family>>> queueMetrics) {
         this.context = context;
+        this.queueMetrics = queueMetrics;
         Throughputs throughputs = new Throughputs(context.settings().samplesMax());
         calls = new Semaphore(context.settings().callsWaitingMax());
         usages = new Usages(context, throughputs);
@@ -97,12 +100,14 @@ public final class MonitorService implements Monitor {
 
     private CompletionStage<List<Family>> families() {
         return groupsHere()
-                .thenApplyAsync(
-                        groups -> {
+                .thenCombineAsync(
+                        context.inTime(queueMetrics),
+                        (groups, queues) -> {
                             List<Family> families = new ArrayList<>();
                             for (Reporter reporter : reporters) families.addAll(reporter.report());
                             families.addAll(GroupMetrics.of(groups));
                             if (context.settings().groupLag()) families.addAll(GroupMetrics.counts(groups));
+                            queues.ifPresent(families::addAll);
                             return families;
                         },
                         context.thread());

@@ -1,5 +1,11 @@
 package akkord.protocol.services.node;
 
+import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.admin.QueueAdminService;
+import akkord.protocol.services.queue.admin.QueueMetrics;
+import akkord.protocol.services.queue.temporary.CombinedQueues;
+import akkord.protocol.services.queue.temporary.TemporaryQueues;
+import akkord.protocol.grpc.v1.QueueAdmin;
 import java.util.function.Supplier;
 import com.google.common.base.Suppliers;
 import akkord.protocol.services.queue.guard.GuardedQueues;
@@ -120,7 +126,12 @@ public final class NodeServices {
         ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
-        monitor = monitor(system, context, groups);
+        durableQueues = Suppliers.memoize(
+                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
+        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() -> new TemporaryQueues(
+                context.nodeId(), context.peers(system), context.metadata(), () -> durableQueues.get().open()));
+        Supplier<Queues> allQueues = Suppliers.memoize(() -> temporaryQueues.get().open());
+        monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
@@ -128,6 +139,7 @@ public final class NodeServices {
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
                 new Service<>(Groups.name, Groups.class, groups),
+                new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(allQueues)),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
                 new Service<>(Consumer.name, Consumer.class, consumer),
                 new Service<>(Security.name, Security.class, security(system, context, settings)),
@@ -139,14 +151,15 @@ public final class NodeServices {
         health = new HealthService(all.stream().map(Service::name).collect(Collectors.toSet()));
         all.add(new Service<>(Health.name, Health.class, health));
         all.add(new Service<>(
-                Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system))));
+                Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system), in -> temporaryQueues.get().serve(in))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
-        durableQueues = Suppliers.memoize(
-                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
         GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients = new Clients(system, client -> new GuardedQueues(durableQueues().open(), client.login(), guards));
+        clients = new Clients(system, client -> {
+            CombinedQueues unguarded = temporaryQueues.get().open();
+            return new GuardedQueues(unguarded, unguarded::generateName, client.login(), guards);
+        });
     }
 
     /**
@@ -334,7 +347,18 @@ public final class NodeServices {
                 context.groups(), context.shares(), starts, uncommitted, context.metadata(), fetch, settings);
     }
 
-    private static MonitorService monitor(ActorSystem<?> system, DoorContext context, GroupsService groups) {
+    private static Supplier<QueueMetrics> queueMetrics(
+            ActorSystem<?> system, DoorContext context, Supplier<Queues> all, Supplier<TemporaryQueues> temporary) {
+        return Suppliers.memoize(() -> new QueueMetrics(
+                context.nodeId(),
+                context.metadata(),
+                name -> all.get().describe(name),
+                () -> temporary.get().countsHere(),
+                system.settings().config().getConfig("akkord.metrics")));
+    }
+
+    private static MonitorService monitor(
+            ActorSystem<?> system, DoorContext context, GroupsService groups, Supplier<QueueMetrics> queues) {
         PeerClients<MonitorClient> peers = new PeerClients<>(
                 context.peers(system),
                 MonitorClient::create,
@@ -351,7 +375,7 @@ public final class NodeServices {
                 groups::describe,
                 peers::of,
                 system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
-                MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))));
+                MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))), () -> queues.get().report());
     }
 
     private static Query queries(ActorSystem<?> system, DoorContext context) {

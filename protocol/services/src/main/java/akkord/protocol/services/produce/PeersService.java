@@ -6,6 +6,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.BatchesPart;
 import akkord.protocol.grpc.v1.Peers;
+import akkord.protocol.grpc.v1.QueueFramesPart;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.partition.AppendResult;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /**
  * Appends the batches that other nodes forward. Has its own in-flight limit: if it shared the clients', two nodes could
@@ -30,7 +32,15 @@ public final class PeersService implements Peers {
     /** Requests of one node that may wait for a partition. */
     private final int waitingMax;
 
-    public PeersService(ProduceCall produce, ProduceSettings settings, MemoryBudget memory) {
+    private final UnaryOperator<Source<QueueFramesPart, NotUsed>> temporaryQueues;
+
+    /** @param temporaryQueues serves the method of that name */
+    public PeersService(
+            ProduceCall produce,
+            ProduceSettings settings,
+            MemoryBudget memory,
+            UnaryOperator<Source<QueueFramesPart, NotUsed>> temporaryQueues) {
+        this.temporaryQueues = temporaryQueues;
         this.produce = produce;
         this.inFlight = new InFlightBytes(
                 Math.min(settings.inFlightBytesMax(), memory.limits().max(Pool.FORWARDED)),
@@ -44,6 +54,11 @@ public final class PeersService implements Peers {
         return in.statefulMapConcat(() -> new Parts()::take)
                 .mapAsync(1, this::begin)
                 .mapAsyncUnordered(PeerLink.PARTITIONS_MAX * waitingMax, pending -> pending.answer);
+    }
+
+    @Override
+    public Source<QueueFramesPart, NotUsed> temporaryQueues(Source<QueueFramesPart, NotUsed> in) {
+        return temporaryQueues.apply(in);
     }
 
     /** An append that was sent to its partition, in stream order. */

@@ -28,7 +28,11 @@ public interface Queues extends AutoCloseable {
         EMPTY
     }
 
-    /** Creates the queue, or checks that the existing one has these options. Needs CREATE to create, and otherwise DESCRIBE. */
+    /**
+     * Creates the queue, or checks that the existing one has these options. Needs CREATE to create, and otherwise DESCRIBE.
+     *
+     * @param name empty to have a temporary queue's name generated
+     */
     CompletionStage<QueueInfo> declare(String name, QueueOptions options);
 
     /** Looks up a queue without counting its messages. Cheap. Needs DESCRIBE. */

@@ -34,6 +34,11 @@ import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
 import akkord.protocol.services.rights.MethodRow.Audience;
 import java.util.Arrays;
@@ -95,6 +100,17 @@ public final class MethodRights {
                     .needs(READ, GROUP, SetGroupOffsetsRequest::getName)
                     .needsEach(READ, TOPIC, SetGroupOffsetsRequest::getOffsetsList, NewGroupOffset::getTopic),
             row("Groups/Delete").needs(DELETE, GROUP, DeleteGroupRequest::getName),
+            // work queues
+            row("QueueAdmin/Create").checks(QueueRights::create).mutates(QueueRights::createdPartitions),
+            row("QueueAdmin/List").shows(QueueRights::listed),
+            row("QueueAdmin/Measure").needsEach(DESCRIBE, TOPIC, MeasureQueuesRequest::getNamesList, QueueName::topic),
+            row("QueueAdmin/Describe").needs(DESCRIBE, TOPIC, queue(DescribeQueueRequest::getName)),
+            row("QueueAdmin/Browse")
+                    .needs(READ, TOPIC, queue(BrowseQueueRequest::getName))
+                    .counts(CONSUMER_BYTE_RATE),
+            row("QueueAdmin/Purge").needs(READ, TOPIC, queue(PurgeQueueRequest::getName)),
+            row("QueueAdmin/Delete").checks(QueueRights::delete).mutates(QueueRights::deletedPartitions),
+            row("Peers/TemporaryQueues").openTo(Audience.NODES),
             // transactions
             row("Transactions/Begin").needs(WRITE, TRANSACTIONAL_ID, BeginTransactionRequest::getTransactionalId),
             row("Transactions/CommitOffsets")
@@ -166,6 +182,10 @@ public final class MethodRights {
 
     private static MethodRow row(String method) {
         return MethodRow.of("akkord.v1." + method);
+    }
+
+    private static <Q> Function<Q, String> queue(Function<Q, String> name) {
+        return request -> QueueName.topic(name.apply(request));
     }
 
     private static <Q> Function<Q, String> idOf(Function<Q, akkord.protocol.grpc.v1.Transaction> transaction) {

@@ -54,7 +54,7 @@ final class RequestChecks {
         onTopicOrCluster(rights, Operation.DELETE, request.getName());
     }
 
-    private static void onTopicOrCluster(Rights rights, Operation operation, String topic) {
+    static void onTopicOrCluster(Rights rights, Operation operation, String topic) {
         rights.require(
                 operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : Resource.topic(topic));
     }

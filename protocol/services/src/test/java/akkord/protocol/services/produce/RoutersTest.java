@@ -35,7 +35,8 @@ class RoutersTest {
         List<Integer> chosen = new ArrayList<>();
         for (int request = 0; request < 4; request++) {
             ToIntFunction<NewRecord> router = router("round-robin", "");
-            for (int i = 0; i < 2; i++) chosen.add(router.applyAsInt(keyed("same").build()));
+            for (int i = 0; i < 2; i++)
+                chosen.add(router.applyAsInt(keyed("same").build()));
         }
         assertThat(chosen).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6, 7);
     }
@@ -113,7 +114,8 @@ class RoutersTest {
 
     @Test
     void aDeeplyNestedValueIsNotRefused() {
-        assertThat(route("json:/id", "*:0", valued("{\"a\":" + "[".repeat(100_000)))).isZero();
+        assertThat(route("json:/id", "*:0", valued("{\"a\":" + "[".repeat(100_000))))
+                .isZero();
     }
 
     private int route(String by, String values, NewRecord.Builder record) {

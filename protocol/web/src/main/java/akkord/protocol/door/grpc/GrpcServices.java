@@ -24,6 +24,8 @@ import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.ProducerHandlerFactory;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryHandlerFactory;
+import akkord.protocol.grpc.v1.QueueAdmin;
+import akkord.protocol.grpc.v1.QueueAdminHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
@@ -43,6 +45,7 @@ final class GrpcServices {
             new ServiceRow<>(Topics.description, Topics.class, TopicsHandlerFactory::create),
             new ServiceRow<>(Monitor.description, Monitor.class, MonitorHandlerFactory::create),
             new ServiceRow<>(Groups.description, Groups.class, GroupsHandlerFactory::create),
+            new ServiceRow<>(QueueAdmin.description, QueueAdmin.class, QueueAdminHandlerFactory::create),
             new ServiceRow<>(Transactions.description, Transactions.class, TransactionsHandlerFactory::create),
             new ServiceRow<>(Consumer.description, Consumer.class, ConsumerHandlerFactory::create),
             new ServiceRow<>(Security.description, Security.class, SecurityHandlerFactory::create),

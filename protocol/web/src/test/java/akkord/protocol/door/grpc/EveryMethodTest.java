@@ -47,7 +47,7 @@ class EveryMethodTest {
     private static final String SECRET = "salaries";
     /** They answer every user, without what it may not see, as Kafka's lists do. */
     private static final Set<String> LISTS =
-            Set.of("Topics/List", "Groups/List", "Transactions/List", "Cluster/Describe");
+            Set.of("Topics/List", "Groups/List", "QueueAdmin/List", "Transactions/List", "Cluster/Describe");
 
     private static SecuredDoor door;
 
@@ -160,6 +160,9 @@ class EveryMethodTest {
                 "Fetch/FetchStream",
                 "Query/Query",
                 "Consumer/Consume",
+                "QueueAdmin/Create",
+                "QueueAdmin/Measure",
+                "QueueAdmin/Describe",
                 "Transactions/ListOpen",
                 "Monitor/MeasurePositions");
         Rights rights = allBut(resource -> resource.name().equals(SECRET) || resource.equals(Resource.CLUSTER));

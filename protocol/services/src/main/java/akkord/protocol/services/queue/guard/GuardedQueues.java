@@ -30,16 +30,20 @@ import java.util.function.Supplier;
 public final class GuardedQueues implements Queues {
 
     private final Queues unguarded;
+    private final Supplier<String> newName;
     private final QueueGuard guard;
     private final List<GuardedSubscription> subscriptions = new ArrayList<>(0);
 
-    public GuardedQueues(Queues unguarded, Login login, GuardContext context) {
+    /** @param newName generates a temporary queue's name, which must be known before the rights to it can be checked */
+    public GuardedQueues(Queues unguarded, Supplier<String> newName, Login login, GuardContext context) {
         this.unguarded = unguarded;
+        this.newName = newName;
         this.guard = new QueueGuard(login, context);
     }
 
     @Override
     public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
+        if (name.isEmpty() && options.kind() != QueueOptions.Kind.DURABLE) return declare(newName.get(), options);
         return unguarded.find(name).thenCompose(existing -> {
             // a client that may create the queue may also learn that it exists
             Rights rights = guard.rights("Declare");

@@ -1,0 +1,126 @@
+package akkord.protocol.services.queue.admin;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
+import akkord.protocol.grpc.v1.BrowseQueueResponse;
+import akkord.protocol.grpc.v1.CreateQueueRequest;
+import akkord.protocol.grpc.v1.CreateQueueResponse;
+import akkord.protocol.grpc.v1.DeleteQueueRequest;
+import akkord.protocol.grpc.v1.DeleteQueueResponse;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
+import akkord.protocol.grpc.v1.DescribeQueueResponse;
+import akkord.protocol.grpc.v1.ListQueuesRequest;
+import akkord.protocol.grpc.v1.ListQueuesResponse;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesResponse;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
+import akkord.protocol.grpc.v1.PurgeQueueResponse;
+import akkord.protocol.grpc.v1.QueueAdmin;
+import akkord.protocol.grpc.v1.QueueSummary;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.Queues.Precondition;
+import akkord.protocol.services.queue.proto.QueueProtos;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Administers queues over gRPC. Its rows in {@code MethodRights} check the caller's rights. */
+public final class QueueAdminService implements QueueAdmin {
+
+    /** The most names in Measure, and the most messages in Browse. queues.proto states it. */
+    private static final int PAGE_MAX = 200;
+
+    private final Supplier<Queues> queues;
+
+    /** @param queues the node's own access, which has all rights */
+    public QueueAdminService(Supplier<Queues> queues) {
+        this.queues = queues;
+    }
+
+    @Override
+    public CompletionStage<CreateQueueResponse> create(CreateQueueRequest in) {
+        QueueName.refusal(in.getName()).ifPresent(refusal -> {
+            throw new RefusedException(refusal);
+        });
+        QueueOptions options = QueueProtos.options(in.getSettings());
+        if (options.kind() == QueueOptions.Kind.EXCLUSIVE)
+            throw new RefusedException(
+                    ErrorCode.INVALID_CONFIG,
+                    "an exclusive queue belongs to a messaging client's connection: create a temporary one instead");
+        return queues.get().declare(in.getName(), options).thenApply(queue -> CreateQueueResponse.newBuilder()
+                .setQueue(QueueProtos.summary(queue))
+                .build());
+    }
+
+    @Override
+    public CompletionStage<ListQueuesResponse> list(ListQueuesRequest in) {
+        return queues.get().list().thenApply(all -> ListQueuesResponse.newBuilder()
+                .addAllQueues(all.stream().map(QueueProtos::summary).toList())
+                .build());
+    }
+
+    @Override
+    public CompletionStage<MeasureQueuesResponse> measure(MeasureQueuesRequest in) {
+        if (in.getNamesCount() > PAGE_MAX)
+            throw new RefusedException(
+                    ErrorCode.INVALID_REQUEST,
+                    "a request may name " + PAGE_MAX + " queues, not " + in.getNamesCount() + ": split it");
+        List<CompletableFuture<QueueSummary>> each = in.getNamesList().stream()
+                .map(name -> summary(name)
+                        .exceptionally(failure -> QueueSummary.newBuilder()
+                                .setName(name)
+                                .setError(GrpcStatuses.failure(GrpcStatuses.refusal(failure)))
+                                .build())
+                        .toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(each.toArray(CompletableFuture[]::new))
+                .thenApply(all -> MeasureQueuesResponse.newBuilder()
+                        .addAllQueues(each.stream().map(CompletableFuture::join).toList())
+                        .build());
+    }
+
+    @Override
+    public CompletionStage<DescribeQueueResponse> describe(DescribeQueueRequest in) {
+        return summary(in.getName())
+                .thenApply(queue ->
+                        DescribeQueueResponse.newBuilder().setQueue(queue).build());
+    }
+
+    @Override
+    public CompletionStage<BrowseQueueResponse> browse(BrowseQueueRequest in) {
+        int limit = in.getLimit() > 0 ? Math.min(in.getLimit(), PAGE_MAX) : PAGE_MAX;
+        return queues.get()
+                .browse(in.getName(), Math.max(0, in.getFromId()), limit)
+                .thenApply(page -> BrowseQueueResponse.newBuilder()
+                        .addAllMessages(page.stream().map(QueueProtos::queued).toList())
+                        .build());
+    }
+
+    @Override
+    public CompletionStage<PurgeQueueResponse> purge(PurgeQueueRequest in) {
+        return queues.get().purge(in.getName()).thenApply(removed -> PurgeQueueResponse.newBuilder()
+                .setRemoved(removed)
+                .build());
+    }
+
+    @Override
+    public CompletionStage<DeleteQueueResponse> delete(DeleteQueueRequest in) {
+        List<Precondition> only = new ArrayList<>();
+        if (in.getIfUnused()) only.add(Precondition.UNUSED);
+        if (in.getIfEmpty()) only.add(Precondition.EMPTY);
+        return queues.get()
+                .delete(in.getName(), only.toArray(Precondition[]::new))
+                .thenApply(removed ->
+                        DeleteQueueResponse.newBuilder().setRemoved(removed).build());
+    }
+
+    private CompletionStage<QueueSummary> summary(String name) {
+        return queues.get().describe(name).thenApply(QueueProtos::summary);
+    }
+}

@@ -1,0 +1,170 @@
+package akkord.protocol.services.queue.proto;
+
+import static akkord.protocol.queue.QueueOptions.NONE;
+
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.Header;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.QueueKind;
+import akkord.protocol.grpc.v1.QueueSettings;
+import akkord.protocol.grpc.v1.QueueStatistics;
+import akkord.protocol.grpc.v1.QueueSummary;
+import akkord.protocol.grpc.v1.QueuedMessage;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.QueueOptions.Kind;
+import akkord.protocol.queue.QueueOptions.Overflow;
+import akkord.protocol.queue.RetryPause;
+import akkord.protocol.services.queue.QueueDelivery;
+import akkord.protocol.services.queue.QueueDescription;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.QueueMessage;
+import java.util.List;
+
+/** Converts between the types of the queue API and their protobuf messages, in both directions. */
+public final class QueueProtos {
+
+    private QueueProtos() {}
+
+    public static QueueSettings settings(QueueOptions options) {
+        QueueSettings.Builder settings = QueueSettings.newBuilder()
+                .setKind(
+                        switch (options.kind()) {
+                            case DURABLE -> QueueKind.QUEUE_KIND_DURABLE;
+                            case TEMPORARY -> QueueKind.QUEUE_KIND_TEMPORARY;
+                            case EXCLUSIVE -> QueueKind.QUEUE_KIND_EXCLUSIVE;
+                        })
+                .setAutoDelete(options.autoDelete())
+                .setRejectWhenFull(options.overflow() == Overflow.REJECT_PUBLISH)
+                .setMaxPriority(options.priorityMax())
+                .setRetryMs(options.retryMillis())
+                .setSingleActiveConsumer(options.singleActiveConsumer())
+                .setDeadLetterQueue(options.deadLetterQueue())
+                .putAllArguments(options.arguments());
+        if (options.unusedMillis() != NONE) settings.setUnusedMs(options.unusedMillis());
+        if (options.lengthMax() != NONE) settings.setMaxLength(options.lengthMax());
+        if (options.ttlMillis() != NONE) settings.setTtlMs(options.ttlMillis());
+        if (options.deliveryLimit() != NONE) settings.setDeliveryLimit(options.deliveryLimit());
+        if (options.retryMillisMax() != RetryPause.DEFAULT_MILLIS_MAX) settings.setMaxRetryMs(options.retryMillisMax());
+        return settings.build();
+    }
+
+    /** @throws RefusedException if the kind is unknown */
+    public static QueueOptions options(QueueSettings settings) {
+        return QueueOptions.builder()
+                .kind(
+                        switch (settings.getKind()) {
+                            case QUEUE_KIND_DURABLE -> Kind.DURABLE;
+                            case QUEUE_KIND_TEMPORARY -> Kind.TEMPORARY;
+                            case QUEUE_KIND_EXCLUSIVE -> Kind.EXCLUSIVE;
+                            case UNRECOGNIZED ->
+                                throw new RefusedException(
+                                        ErrorCode.INVALID_CONFIG,
+                                        "there is no queue kind " + settings.getKindValue()
+                                                + ": 0 durable, 1 temporary");
+                        })
+                .autoDelete(settings.getAutoDelete())
+                .unusedMillis(settings.hasUnusedMs() ? settings.getUnusedMs() : NONE)
+                .lengthMax(settings.hasMaxLength() ? settings.getMaxLength() : NONE)
+                .overflow(settings.getRejectWhenFull() ? Overflow.REJECT_PUBLISH : Overflow.DROP_HEAD)
+                .ttlMillis(settings.hasTtlMs() ? settings.getTtlMs() : NONE)
+                .priorityMax(settings.getMaxPriority())
+                .deliveryLimit(settings.hasDeliveryLimit() ? settings.getDeliveryLimit() : NONE)
+                .retryMillis(settings.getRetryMs())
+                .retryMillisMax(settings.hasMaxRetryMs() ? settings.getMaxRetryMs() : RetryPause.DEFAULT_MILLIS_MAX)
+                .singleActiveConsumer(settings.getSingleActiveConsumer())
+                .deadLetterQueue(settings.getDeadLetterQueue())
+                .arguments(settings.getArgumentsMap())
+                .build();
+    }
+
+    public static QueueSummary summary(QueueInfo queue) {
+        return QueueSummary.newBuilder()
+                .setName(queue.name())
+                .setTopic(queue.topic())
+                .setSettings(settings(queue.options()))
+                .build();
+    }
+
+    public static QueueInfo info(QueueSummary queue) {
+        return new QueueInfo(queue.getName(), queue.getTopic(), options(queue.getSettings()));
+    }
+
+    public static QueueSummary summary(QueueDescription described) {
+        QueueCounts counts = described.counts();
+        return summary(described.queue()).toBuilder()
+                .setStatistics(QueueStatistics.newBuilder()
+                        .setReady(counts.ready())
+                        .setHeld(counts.held())
+                        .setDelayed(counts.delayed())
+                        .setDeadLettersDue(counts.deadLettersDue())
+                        .setConsumers(counts.consumers())
+                        .setRetained(counts.retained())
+                        .setPublishedTotal(counts.publishedTotal())
+                        .setDeliveredTotal(counts.deliveredTotal())
+                        .setAcknowledgedTotal(counts.acknowledgedTotal())
+                        .setDeadTotal(counts.deadTotal()))
+                .build();
+    }
+
+    public static QueueDescription description(QueueSummary queue) {
+        QueueStatistics counts = queue.getStatistics();
+        return new QueueDescription(
+                info(queue),
+                new QueueCounts(
+                        counts.getReady(),
+                        counts.getHeld(),
+                        counts.getDelayed(),
+                        counts.getDeadLettersDue(),
+                        counts.getConsumers(),
+                        counts.getRetained(),
+                        counts.getPublishedTotal(),
+                        counts.getDeliveredTotal(),
+                        counts.getAcknowledgedTotal(),
+                        counts.getDeadTotal()));
+    }
+
+    /** A message that is being published, and has no id yet. */
+    public static QueuedMessage queued(QueueMessage message) {
+        return QueuedMessage.newBuilder().setRecord(record(message)).build();
+    }
+
+    public static QueuedMessage queued(QueueDelivery delivery) {
+        return QueuedMessage.newBuilder()
+                .setId(delivery.id())
+                .setRecord(record(delivery.message()).setTimestampMs(delivery.timestampMillis()))
+                .setRedelivered(delivery.redelivered())
+                .setFailures(delivery.failures())
+                .build();
+    }
+
+    public static QueueMessage message(QueuedMessage queued) {
+        NewRecord record = queued.getRecord();
+        List<RecordHeader> headers = record.getHeadersList().stream()
+                .map(header -> new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null))
+                .toList();
+        return new QueueMessage(record.hasKey() ? record.getKey() : null, record.getValue(), headers);
+    }
+
+    public static QueueDelivery delivery(QueuedMessage queued) {
+        return new QueueDelivery(
+                queued.getId(),
+                queued.getRecord().getTimestampMs(),
+                queued.getRedelivered(),
+                queued.getFailures(),
+                message(queued));
+    }
+
+    private static NewRecord.Builder record(QueueMessage message) {
+        NewRecord.Builder record = NewRecord.newBuilder().setValue(message.body());
+        if (message.key() != null) record.setKey(message.key());
+        for (RecordHeader header : message.headers()) {
+            Header.Builder copy = Header.newBuilder().setName(header.name().toStringUtf8());
+            if (header.value() != null) copy.setValue(header.value());
+            record.addHeaders(copy);
+        }
+        return record;
+    }
+}

@@ -1,0 +1,148 @@
+package akkord.protocol.services.queue.temporary;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.queue.ConsumeOptions;
+import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.QueueDelivery;
+import akkord.protocol.services.queue.QueueDescription;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.Subscription;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** One connection's access to durable and temporary queues, which share their names. It checks no rights. Any thread. */
+public final class CombinedQueues implements Queues {
+
+    private final Queues durable;
+    private final ConnectionAccess temporary;
+    private final MetadataCache metadata;
+
+    /** @param durable its {@code find} completes at once, so choosing the kind keeps the order of calls */
+    CombinedQueues(Queues durable, ConnectionAccess temporary, MetadataCache metadata) {
+        this.durable = durable;
+        this.temporary = temporary;
+        this.metadata = metadata;
+    }
+
+    /** A new name for a temporary queue on this node, which only this connection can declare. */
+    public String generateName() {
+        return temporary.generateName();
+    }
+
+    @Override
+    public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
+        if (options.kind() == QueueOptions.Kind.DURABLE) return declareDurable(name, options);
+        return temporaryRefusal(name, options)
+                .map(CombinedQueues::<QueueInfo>refused)
+                .orElseGet(() -> temporary.declare(name, options));
+    }
+
+    @Override
+    public CompletionStage<Optional<QueueInfo>> find(String name) {
+        return kindOf(name).find(name);
+    }
+
+    @Override
+    public CompletionStage<QueueDescription> describe(String name) {
+        return kindOf(name).describe(name);
+    }
+
+    @Override
+    public CompletionStage<List<QueueInfo>> list() {
+        if (!metadata.image().allows(Feature.TEMPORARY_QUEUES)) return durable.list();
+        return temporary.list().thenCombine(durable.list(), (inMemory, stored) -> {
+            Map<String, QueueInfo> byName = new TreeMap<>();
+            inMemory.forEach(queue -> byName.put(queue.name(), queue));
+            stored.forEach(queue -> byName.put(queue.name(), queue));
+            return List.copyOf(byName.values());
+        });
+    }
+
+    @Override
+    public CompletionStage<Long> purge(String name) {
+        return kindOf(name).purge(name);
+    }
+
+    @Override
+    public CompletionStage<Long> delete(String name, Precondition... only) {
+        return kindOf(name).delete(name, only);
+    }
+
+    @Override
+    public CompletionStage<Void> publish(String name, List<QueueMessage> messages) {
+        return kindOf(name).publish(name, messages);
+    }
+
+    @Override
+    public CompletionStage<Subscription> consume(String name, ConsumeOptions options, DeliveryListener listener) {
+        return kindOf(name).consume(name, options, listener);
+    }
+
+    @Override
+    public CompletionStage<List<QueueDelivery>> browse(String name, long fromId, int countMax) {
+        return kindOf(name).browse(name, fromId, countMax);
+    }
+
+    @Override
+    public void close() {
+        durable.close();
+        temporary.close();
+    }
+
+    /** A name that cannot be a temporary queue's goes to the durable queues, which refuse it without asking other nodes. */
+    private Queues kindOf(String name) {
+        boolean isGenerated = GeneratedNames.node(name).isPresent();
+        if (!isGenerated && (isDurable(name) || QueueName.refusal(name).isPresent())) return durable;
+        return metadata.image().allows(Feature.TEMPORARY_QUEUES) ? temporary : durable;
+    }
+
+    private boolean isDurable(String name) {
+        return durable.find(name).toCompletableFuture().join().isPresent();
+    }
+
+    private CompletionStage<QueueInfo> declareDurable(String name, QueueOptions options) {
+        if (GeneratedNames.node(name).isPresent())
+            return refused(new Refusal(
+                    ErrorCode.INVALID_TOPIC_EXCEPTION,
+                    "\"" + name + "\" has the form of a generated name, which only temporary queues have"));
+        return find(name).thenCompose(existing -> {
+            if (existing.isEmpty() || existing.get().options().kind() == QueueOptions.Kind.DURABLE)
+                return durable.declare(name, options);
+            return refused(taken(name, "a temporary queue"));
+        });
+    }
+
+    private Optional<Refusal> temporaryRefusal(String name, QueueOptions options) {
+        MetadataImage image = metadata.image();
+        String topic = QueueName.topic(name);
+        return Feature.TEMPORARY_QUEUES
+                .refusalAt(image.featureLevel())
+                .or(() -> QueueName.refusal(name))
+                .or(() -> QueueConfig.refusal(topic, 1, new QueueConfig(name, options).topicConfig()))
+                .or(() -> isDurable(name) ? Optional.of(taken(name, "a durable queue")) : Optional.empty())
+                .or(() -> image.topic(topic).map(existing -> taken(name, "a topic")));
+    }
+
+    private static Refusal taken(String name, String owner) {
+        return new Refusal(
+                ErrorCode.TOPIC_ALREADY_EXISTS, "\"" + name + "\" is the name of " + owner + ": choose another name");
+    }
+
+    private static <T> CompletionStage<T> refused(Refusal why) {
+        return CompletableFuture.failedFuture(new RefusedException(why));
+    }
+}

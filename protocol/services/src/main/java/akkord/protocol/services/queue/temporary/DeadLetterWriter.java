@@ -1,0 +1,123 @@
+package akkord.protocol.services.queue.temporary;
+
+import akkord.protocol.queue.DeathReason;
+import akkord.protocol.queue.Deaths;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.temporary.core.MemoryQueue;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the dead letters of temporary queues to their durable dead-letter queues, in order. A letter counts in the memory of the
+ * temporary queues until it is written. It is dropped if its queue refuses it for good, or stays unavailable for the answer timeout.
+ * Not thread-safe.
+ */
+final class DeadLetterWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
+
+    private final QueueNode.Environment environment;
+    private final Executor executor;
+    private final HostMemory memory;
+    private final TemporarySettings settings;
+    private final Map<String, Lane> byQueue = new HashMap<>();
+    private long ticks;
+
+    /** The unwritten letters for one dead-letter queue. */
+    private static final class Lane {
+        final Deque<QueueMessage> letters = new ArrayDeque<>();
+        boolean isWriting;
+        /** The tick of the last successful write, or of the lane's first letter. */
+        long progressTick;
+
+        long dropped;
+        String dropReason = "";
+    }
+
+    DeadLetterWriter(
+            QueueNode.Environment environment, Executor executor, HostMemory memory, TemporarySettings settings) {
+        this.environment = environment;
+        this.executor = executor;
+        this.memory = memory;
+        this.settings = settings;
+    }
+
+    /** The letter is written at the next tick, together with others. */
+    void add(QueueInfo from, QueueMessage message, DeathReason reason) {
+        String target = from.options().deadLetterQueue();
+        Deaths.letter(message.headers(), from.name(), reason, target, environment.nowMillis())
+                .ifPresent(headers -> add(target, new QueueMessage(message.key(), message.body(), headers)));
+    }
+
+    private void add(String queue, QueueMessage letter) {
+        Lane lane = byQueue.computeIfAbsent(queue, first -> new Lane());
+        if (lane.letters.isEmpty()) lane.progressTick = ticks;
+        lane.letters.add(letter);
+        memory.add(MemoryQueue.heapBytes(letter));
+    }
+
+    void tick() {
+        ticks++;
+        Map.copyOf(byQueue).forEach(this::writeNext);
+    }
+
+    boolean isIdle() {
+        return byQueue.isEmpty();
+    }
+
+    private void writeNext(String queue, Lane lane) {
+        if (lane.isWriting) return;
+        if (lane.dropped > 0 && ticks % settings.answerTicks() == 0) {
+            LOG.warn(
+                    "dropped {} dead letters of temporary queues for \"{}\": {}", lane.dropped, queue, lane.dropReason);
+            lane.dropped = 0;
+        }
+        if (lane.letters.isEmpty()) {
+            if (lane.dropped == 0) byQueue.remove(queue);
+            return;
+        }
+        List<QueueMessage> batch = firstBatch(lane);
+        lane.isWriting = true;
+        environment
+                .publish(queue, batch)
+                .whenCompleteAsync((done, failure) -> written(queue, lane, batch.size(), failure), executor);
+    }
+
+    /** A large letter goes alone, so that its refusal costs no other. */
+    private List<QueueMessage> firstBatch(Lane lane) {
+        List<QueueMessage> batch = new ArrayList<>();
+        long bytes = 0;
+        for (QueueMessage letter : lane.letters) {
+            bytes += MemoryQueue.heapBytes(letter);
+            if (!batch.isEmpty() && bytes > settings.deliveryBytesMax()) break;
+            batch.add(letter);
+        }
+        return batch;
+    }
+
+    private void written(String queue, Lane lane, int count, @Nullable Throwable failure) {
+        lane.isWriting = false;
+        if (failure == null) lane.progressTick = ticks;
+        else {
+            Status status = GrpcStatuses.of(failure);
+            boolean isRetriable =
+                    status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+            if (isRetriable && ticks - lane.progressTick <= settings.answerTicks()) return;
+            lane.dropped += count;
+            lane.dropReason = String.valueOf(status.getDescription());
+        }
+        for (int i = 0; i < count; i++) memory.add(-MemoryQueue.heapBytes(lane.letters.remove()));
+        if (!lane.letters.isEmpty()) writeNext(queue, lane);
+    }
+}

@@ -1,0 +1,345 @@
+package akkord.protocol.services.queue.temporary;
+
+import static akkord.protocol.grpc.v1.QueueFrame.Kind.KIND_CANCEL;
+import static akkord.protocol.grpc.v1.QueueFrame.Kind.KIND_DELIVER;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.QueueFrame;
+import akkord.protocol.queue.DeathReason;
+import akkord.protocol.queue.MessageTerms;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.queue.ConsumeOptions;
+import akkord.protocol.services.queue.QueueDelivery;
+import akkord.protocol.services.queue.QueueDescription;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.proto.QueueProtos;
+import akkord.protocol.services.queue.temporary.core.MemoryQueue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Holds this node's temporary queues, and answers the requests for them. Not thread-safe. */
+final class QueueHost {
+
+    /** The objects of an empty queue, of one of its arguments, and of a consumer on both nodes. */
+    private static final long QUEUE_BYTES = 1536;
+
+    private static final long ARGUMENT_BYTES = 128;
+    private static final long CONSUMER_BYTES = 768;
+
+    /** The requests of one node, with the consumers that they have started. */
+    static final class Session {
+        private final Consumer<QueueFrame> out;
+        private final Map<Long, Hosted> queueByConsumer = new HashMap<>();
+
+        /** @param out must not call the host */
+        Session(Consumer<QueueFrame> out) {
+            this.out = out;
+        }
+
+        void send(QueueFrame frame) {
+            out.accept(frame);
+        }
+    }
+
+    /** A connection of this node, as the owner of exclusive queues. */
+    static final class Owner {
+        private final Set<Hosted> queues = new HashSet<>();
+    }
+
+    private record ConsumerKey(Session session, long number) {}
+
+    private final TemporarySettings settings;
+    private final HostMemory memory;
+    private final DeadLetterWriter deadLetters;
+    private final LongSupplier clock;
+    private final Map<String, Hosted> queues = new HashMap<>();
+    private final NavigableSet<Hosted> byWakeTime = new TreeSet<>(
+            Comparator.<Hosted>comparingLong(hosted -> hosted.wakeMillis).thenComparingLong(hosted -> hosted.id));
+    private long lastId;
+
+    /** @param clock milliseconds since 1970 */
+    QueueHost(TemporarySettings settings, HostMemory memory, DeadLetterWriter deadLetters, LongSupplier clock) {
+        this.settings = settings;
+        this.memory = memory;
+        this.deadLetters = deadLetters;
+        this.clock = clock;
+    }
+
+    /** 0 if this node has no such queue. */
+    long idOf(String name) {
+        Hosted hosted = queues.get(name);
+        return hosted == null ? 0 : hosted.id;
+    }
+
+    Set<String> names() {
+        return queues.keySet();
+    }
+
+    /** The caller has made sure that no node has a queue of this name. */
+    QueueInfo create(String name, QueueOptions options, Owner declarer) {
+        Hosted hosted = new Hosted(
+                new QueueInfo(name, "", options), options.kind() == QueueOptions.Kind.EXCLUSIVE ? declarer : null);
+        memory.check(0, hosted.fixedBytes);
+        queues.put(name, hosted);
+        if (hosted.owner != null) hosted.owner.queues.add(hosted);
+        afterChange(hosted);
+        return hosted.info;
+    }
+
+    /**
+     * Answers a request for a queue or a consumer.
+     *
+     * @param from the requesting connection; null if it is on another node
+     * @throws RefusedException if the request is refused
+     */
+    QueueFrame.Builder handle(Session session, @Nullable Owner from, QueueFrame request) {
+        if (request.getKind() == QueueFrame.Kind.KIND_LIST) return list();
+        boolean isByName = request.getKindValue() <= QueueFrame.Kind.KIND_SUBSCRIBE_VALUE;
+        Hosted hosted = isByName ? named(request) : session.queueByConsumer.get(request.getConsumer());
+        if (hosted != null) afterChange(hosted);
+        if (hosted == null || hosted.isDeleted) throw new RefusedException(unknown(request.getName()));
+        try {
+            return isByName
+                    ? onQueue(hosted, session, from, request)
+                    : onConsumer(hosted, new ConsumerKey(session, request.getConsumer()), request);
+        } finally {
+            afterChange(hosted);
+        }
+    }
+
+    /** Closes the consumers of a node whose stream has ended. */
+    void close(Session session) {
+        Map<Long, Hosted> consumers = Map.copyOf(session.queueByConsumer);
+        consumers.forEach((number, hosted) -> unsubscribe(hosted, new ConsumerKey(session, number)));
+        consumers.values().forEach(this::afterChange);
+    }
+
+    /** Deletes the exclusive queues of a connection that has closed. */
+    void close(Owner owner) {
+        for (Hosted hosted : List.copyOf(owner.queues))
+            delete(hosted, "was deleted, because its connection has closed");
+    }
+
+    /** @param reason completes the sentence that the consumers get, after the queue's name */
+    void delete(String name, String reason) {
+        Hosted hosted = queues.get(name);
+        if (hosted != null) delete(hosted, reason);
+    }
+
+    void tick() {
+        long now = clock.getAsLong();
+        List<Hosted> due = new ArrayList<>();
+        for (Hosted hosted : byWakeTime) {
+            if (hosted.wakeMillis > now) break;
+            due.add(hosted);
+        }
+        due.forEach(this::afterChange);
+    }
+
+    List<QueueCounts> counts() {
+        return queues.values().stream().map(hosted -> hosted.queue.counts()).toList();
+    }
+
+    static Refusal unknown(String name) {
+        return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no queue \"" + name + "\"");
+    }
+
+    private @Nullable Hosted named(QueueFrame request) {
+        Hosted hosted = queues.get(request.getName());
+        return hosted != null && (request.getQueueId() == 0 || request.getQueueId() == hosted.id) ? hosted : null;
+    }
+
+    private QueueFrame.Builder list() {
+        QueueFrame.Builder response = QueueFrame.newBuilder();
+        queues.values().forEach(hosted -> response.addQueues(QueueProtos.summary(hosted.info)));
+        return response;
+    }
+
+    private QueueFrame.Builder onQueue(Hosted hosted, Session session, @Nullable Owner from, QueueFrame request) {
+        QueueFrame.Builder response = QueueFrame.newBuilder();
+        boolean isOpenToAll =
+                request.getKind() == QueueFrame.Kind.KIND_PUBLISH || request.getKind() == QueueFrame.Kind.KIND_DESCRIBE;
+        if (!isOpenToAll && hosted.owner != null && !hosted.owner.equals(from))
+            throw hosted.refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, "is exclusive to another connection");
+        switch (request.getKind()) {
+            case KIND_DECLARE -> response.addQueues(QueueProtos.summary(redeclare(hosted, request)));
+            case KIND_DESCRIBE ->
+                response.addQueues(QueueProtos.summary(new QueueDescription(hosted.info, hosted.queue.counts())));
+            case KIND_PURGE -> response.setCount(hosted.queue.purge());
+            case KIND_DELETE -> response.setCount(delete(hosted, request));
+            case KIND_PUBLISH -> publish(hosted, request);
+            case KIND_BROWSE ->
+                hosted.queue
+                        .browse(request.getIdsCount() == 0 ? 0 : request.getIds(0), request.getCount())
+                        .forEach(message -> response.addMessages(QueueProtos.queued(message)));
+            case KIND_SUBSCRIBE -> subscribe(hosted, new ConsumerKey(session, request.getConsumer()), request);
+            default -> throw malformed(request);
+        }
+        return response;
+    }
+
+    private QueueFrame.Builder onConsumer(Hosted hosted, ConsumerKey key, QueueFrame request) {
+        QueueFrame.Builder response = QueueFrame.newBuilder();
+        long now = clock.getAsLong();
+        switch (request.getKind()) {
+            case KIND_SETTLE -> hosted.queue.settle(key, request.getIdsList(), outcome(request), now);
+            case KIND_PREFETCH -> hosted.queue.prefetch(key, (int) request.getCount(), now);
+            case KIND_PULL ->
+                hosted.queue.pull(key, now).ifPresent(message -> response.addMessages(QueueProtos.queued(message)));
+            case KIND_UNSUBSCRIBE -> unsubscribe(hosted, key);
+            case KIND_WRITTEN -> hosted.queue.written(key);
+            default -> throw malformed(request);
+        }
+        return response;
+    }
+
+    private QueueInfo redeclare(Hosted hosted, QueueFrame request) {
+        if (!hosted.info.options().equals(QueueProtos.options(request.getSettings())))
+            throw hosted.refusal(ErrorCode.TOPIC_ALREADY_EXISTS, "exists with other options: " + hosted.info.options());
+        hosted.queue.touch(clock.getAsLong());
+        return hosted.info;
+    }
+
+    private void publish(Hosted hosted, QueueFrame request) {
+        List<QueueMessage> messages =
+                request.getMessagesList().stream().map(QueueProtos::message).toList();
+        long bytes = messages.stream().mapToLong(MemoryQueue::heapBytes).sum();
+        if (hosted.queue.bytes() + bytes > settings.queueBytesMax())
+            throw hosted.refusal(
+                    ErrorCode.POLICY_VIOLATION,
+                    "is full: a temporary queue holds at most " + settings.queueBytesMax()
+                            + " bytes (akkord.temporary-queues.queue-size-max)");
+        memory.check(hosted.queue.bytes(), bytes);
+        hosted.queue.publish(messages, clock.getAsLong());
+    }
+
+    private void subscribe(Hosted hosted, ConsumerKey key, QueueFrame request) {
+        if (key.session.queueByConsumer.containsKey(key.number)) throw malformed(request);
+        memory.check(0, CONSUMER_BYTES);
+        hosted.queue.subscribe(
+                key, new ConsumeOptions((int) request.getCount(), request.getExclusiveConsumer()), clock.getAsLong());
+        key.session.queueByConsumer.put(key.number, hosted);
+    }
+
+    private void unsubscribe(Hosted hosted, ConsumerKey key) {
+        key.session.queueByConsumer.remove(key.number);
+        hosted.queue.unsubscribe(key, clock.getAsLong());
+    }
+
+    private long delete(Hosted hosted, QueueFrame request) {
+        QueueCounts counts = hosted.queue.counts();
+        if (request.getIfUnused() && counts.consumers() > 0)
+            throw hosted.refusal(ErrorCode.NON_EMPTY_GROUP, "has consumers");
+        if (request.getIfEmpty() && counts.ready() + counts.delayed() + counts.held() > 0)
+            throw hosted.refusal(ErrorCode.NON_EMPTY_GROUP, "is not empty");
+        delete(hosted, "was deleted");
+        return counts.ready();
+    }
+
+    private void delete(Hosted hosted, String reason) {
+        hosted.isDeleted = true;
+        queues.remove(hosted.info.name());
+        byWakeTime.remove(hosted);
+        if (hosted.owner != null) hosted.owner.queues.remove(hosted);
+        memory.add(-hosted.countedBytes);
+        Refusal why =
+                hosted.refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, reason).refusal();
+        for (ConsumerKey key : hosted.queue.consumers()) {
+            key.session.queueByConsumer.remove(key.number);
+            key.session.send(frameFor(key, KIND_CANCEL)
+                    .setError(GrpcStatuses.failure(why))
+                    .build());
+        }
+    }
+
+    /** Lets the queue deliver, and updates its memory count and its timer. */
+    private void afterChange(Hosted hosted) {
+        if (hosted.isDeleted) return;
+        long now = clock.getAsLong();
+        hosted.queue.advance(now);
+        if (hosted.queue.isAbandoned(now)) {
+            delete(hosted, "was deleted, because it had no consumer");
+            return;
+        }
+        long bytes = hosted.fixedBytes
+                + hosted.queue.bytes()
+                + CONSUMER_BYTES * hosted.queue.consumers().size();
+        memory.add(bytes - hosted.countedBytes);
+        hosted.countedBytes = bytes;
+        if (hosted.queue.wakeMillis() == hosted.wakeMillis) return;
+        byWakeTime.remove(hosted);
+        hosted.wakeMillis = hosted.queue.wakeMillis();
+        if (hosted.wakeMillis != MessageTerms.NEVER) byWakeTime.add(hosted);
+    }
+
+    private static QueueFrame.Builder frameFor(ConsumerKey key, QueueFrame.Kind kind) {
+        return QueueFrame.newBuilder().setKind(kind).setConsumer(key.number);
+    }
+
+    private static Outcome outcome(QueueFrame request) {
+        try {
+            return Outcome.valueOf(request.getOutcome());
+        } catch (IllegalArgumentException unknown) {
+            throw malformed(request);
+        }
+    }
+
+    private static RefusedException malformed(QueueFrame request) {
+        return new RefusedException(
+                ErrorCode.INVALID_REQUEST, "a request of kind " + request.getKindValue() + " is unknown or malformed");
+    }
+
+    /** A queue with what the host keeps for it. */
+    private final class Hosted implements MemoryQueue.Effects<ConsumerKey> {
+        final long id = ++lastId;
+        final QueueInfo info;
+        final @Nullable Owner owner;
+        final MemoryQueue<ConsumerKey> queue;
+        final long fixedBytes;
+        long countedBytes;
+        long wakeMillis = MessageTerms.NEVER;
+        boolean isDeleted;
+
+        Hosted(QueueInfo info, @Nullable Owner owner) {
+            this.info = info;
+            this.owner = owner;
+            this.queue = new MemoryQueue<>(
+                    info.name(), info.options(), settings.deliveryBytesMax(), this, clock.getAsLong());
+            this.fixedBytes = QUEUE_BYTES
+                    + 2L * QueueProtos.summary(info).getSerializedSize()
+                    + ARGUMENT_BYTES * info.options().arguments().size();
+        }
+
+        @Override
+        public void deliver(ConsumerKey key, List<QueueDelivery> deliveries) {
+            QueueFrame.Builder frame = frameFor(key, KIND_DELIVER);
+            deliveries.forEach(delivery -> frame.addMessages(QueueProtos.queued(delivery)));
+            key.session.send(frame.build());
+        }
+
+        @Override
+        public void deadLetter(QueueMessage message, DeathReason reason) {
+            if (!info.options().deadLetterQueue().isEmpty()) deadLetters.add(info, message, reason);
+        }
+
+        RefusedException refusal(ErrorCode code, String predicate) {
+            return new RefusedException(code, "queue \"" + info.name() + "\" " + predicate);
+        }
+    }
+}

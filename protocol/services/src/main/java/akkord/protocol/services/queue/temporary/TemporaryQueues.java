@@ -1,0 +1,49 @@
+package akkord.protocol.services.queue.temporary;
+
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.v1.QueueFramesPart;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.services.access.PeerPorts;
+import akkord.protocol.services.queue.Queues;
+import com.google.common.base.Suppliers;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The temporary queues as one node serves them. Any thread. */
+public final class TemporaryQueues {
+
+    private final MetadataCache metadata;
+    private final Supplier<Queues> durable;
+    private final NodeEnvironment environment;
+    private final QueueNode node;
+
+    /** @param durable opens an access to the durable queues, without any check of rights */
+    public TemporaryQueues(int nodeId, PeerPorts peers, MetadataCache metadata, Supplier<Queues> durable) {
+        this.metadata = metadata;
+        this.durable = durable;
+        TemporarySettings settings =
+                TemporarySettings.from(peers.system().settings().config());
+        environment = new NodeEnvironment(peers, metadata, Suppliers.memoize(durable::get), settings);
+        node = new QueueNode(nodeId, environment, settings, NodeMemory.of(peers.system()));
+    }
+
+    /** One connection's access to the queues of all kinds, without any check of rights. */
+    public CombinedQueues open() {
+        return new CombinedQueues(durable.get(), new ConnectionAccess(node), metadata);
+    }
+
+    /** Serves {@code Peers/TemporaryQueues}. */
+    public Source<QueueFramesPart, NotUsed> serve(Source<QueueFramesPart, NotUsed> in) {
+        return environment.serve(in, node::accept);
+    }
+
+    /** Of each queue in this node's memory. */
+    public CompletionStage<List<QueueCounts>> countsHere() {
+        return node.submit(() -> CompletableFuture.completedFuture(node.host().counts()));
+    }
+}

@@ -1,0 +1,330 @@
+package akkord.protocol.services.queue.temporary.core;
+
+import static akkord.protocol.queue.QueueOptions.NONE;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.queue.DeathReason;
+import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.MessageTerms;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.queue.ConsumeOptions;
+import akkord.protocol.services.queue.QueueDelivery;
+import akkord.protocol.services.queue.QueueMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The messages and consumers of one temporary queue. The owner calls {@link #advance} before and after each change, and at {@link
+ * #wakeMillis}. A refused change throws a {@link RefusedException} and changes nothing. Times are milliseconds since 1970.
+ *
+ * @param <C> identifies a consumer
+ */
+public final class MemoryQueue<C> {
+
+    /** The objects and index entries of a message, and of each of its headers. */
+    private static final long MESSAGE_BYTES = 320;
+
+    private static final long HEADER_BYTES = 112;
+
+    /** What a queue asks its owner to do. */
+    public interface Effects<C> {
+        /** The consumer gets no more until {@link MemoryQueue#written}. */
+        void deliver(C consumer, List<QueueDelivery> deliveries);
+
+        /** The message has left the queue unprocessed. */
+        void deadLetter(QueueMessage message, DeathReason reason);
+    }
+
+    private static final class Consumer {
+        final boolean isExclusive;
+        final Map<Long, StoredMessage> held = new HashMap<>();
+        int prefetch;
+        /** False for a consumer that has only pulled. Such a consumer does not keep an auto-delete queue, nor end it. */
+        boolean hasListened;
+
+        boolean isWriting;
+
+        Consumer(boolean isExclusive) {
+            this.isExclusive = isExclusive;
+        }
+    }
+
+    private final String name;
+    private final QueueOptions options;
+    private final long deliveryBytesMax;
+    private final Effects<C> effects;
+    private final WaitingMessages waiting = new WaitingMessages();
+    /** Oldest first. */
+    private final Map<C, Consumer> consumers = new LinkedHashMap<>();
+    /** The consumers that can take a message now, the one whose turn it is first. */
+    private final Set<C> available = new LinkedHashSet<>();
+
+    private int listening;
+    private boolean isLeftByConsumers;
+    private long usedMillis;
+    private long bytes;
+    private long held;
+    private long published;
+    private long delivered;
+    private long acknowledged;
+    private long dead;
+
+    /** @param deliveryBytesMax a delivery or a browsed page ends with the message that reaches this size */
+    public MemoryQueue(String name, QueueOptions options, long deliveryBytesMax, Effects<C> effects, long nowMillis) {
+        this.name = name;
+        this.options = options;
+        this.deliveryBytesMax = deliveryBytesMax;
+        this.effects = effects;
+        this.usedMillis = nowMillis;
+    }
+
+    /** The heap that a message takes in a queue. */
+    public static long heapBytes(QueueMessage message) {
+        return MESSAGE_BYTES
+                + message.sizeInBytes()
+                + HEADER_BYTES * message.headers().size();
+    }
+
+    /** Stores all messages or none. */
+    public void publish(List<QueueMessage> messages, long nowMillis) {
+        for (QueueMessage message : messages)
+            MessageHeaders.problem(message.headers()).ifPresent(problem -> {
+                throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
+            });
+        if (options.overflow() == QueueOptions.Overflow.REJECT_PUBLISH && exceedsLength(messages.size()))
+            throw new RefusedException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "queue \"" + name + "\" is full: it takes at most " + options.lengthMax() + " ready messages");
+        for (QueueMessage message : messages) {
+            StoredMessage stored = new StoredMessage(
+                    published++, nowMillis, message, MessageTerms.of(message.headers(), nowMillis, options));
+            bytes += stored.bytes;
+            waiting.add(stored, nowMillis);
+        }
+    }
+
+    public void subscribe(C key, ConsumeOptions wanted, long nowMillis) {
+        boolean hasExclusive =
+                consumers.size() == 1 && consumers.values().iterator().next().isExclusive;
+        if (hasExclusive || (wanted.exclusive() && !consumers.isEmpty()))
+            throw new RefusedException(
+                    ErrorCode.GROUP_MAX_SIZE_REACHED,
+                    "queue \"" + name + "\" has "
+                            + (hasExclusive ? "an exclusive consumer" : "consumers, so it takes no exclusive one"));
+        consumers.put(key, new Consumer(wanted.exclusive()));
+        prefetch(key, wanted.prefetch(), nowMillis);
+    }
+
+    public void prefetch(C key, int prefetch, long nowMillis) {
+        Consumer consumer = consumer(key);
+        listening += (prefetch > 0 ? 1 : 0) - (consumer.prefetch > 0 ? 1 : 0);
+        consumer.prefetch = Math.max(0, prefetch);
+        consumer.hasListened |= prefetch > 0;
+        usedMillis = nowMillis;
+        updateAvailability(key, consumer);
+    }
+
+    /** The consumer's last delivery has reached its client. */
+    public void written(C key) {
+        Consumer consumer = consumer(key);
+        consumer.isWriting = false;
+        updateAvailability(key, consumer);
+    }
+
+    public Optional<QueueDelivery> pull(C key, long nowMillis) {
+        usedMillis = nowMillis;
+        return waiting.readyCount() == 0 ? Optional.empty() : Optional.of(handNext(key, consumer(key)));
+    }
+
+    public void settle(C key, List<Long> ids, Outcome outcome, long nowMillis) {
+        Consumer consumer = consumer(key);
+        for (long id : ids)
+            if (!consumer.held.containsKey(id))
+                throw new RefusedException(
+                        ErrorCode.INVALID_RECORD_STATE,
+                        "this consumer does not hold message " + id + " of queue \"" + name + "\"");
+        for (long id : ids) {
+            StoredMessage message = consumer.held.remove(id);
+            if (message != null) settle(message, outcome, nowMillis);
+        }
+        updateAvailability(key, consumer);
+    }
+
+    /** Requeues the messages that the consumer holds. */
+    public void unsubscribe(C key, long nowMillis) {
+        Consumer consumer = consumer(key);
+        prefetch(key, 0, nowMillis);
+        consumers.remove(key);
+        consumer.held.values().forEach(message -> settle(message, Outcome.REQUEUE, nowMillis));
+        if (consumer.hasListened && options.autoDelete())
+            isLeftByConsumers = consumers.values().stream().noneMatch(other -> other.hasListened);
+    }
+
+    /** Removes the ready and delayed messages, and returns their number. */
+    public int purge() {
+        List<StoredMessage> all = waiting.takeAll();
+        for (StoredMessage message : all) bytes -= message.bytes;
+        return all.size();
+    }
+
+    public List<QueueDelivery> browse(long fromId, long countMax) {
+        List<QueueDelivery> page = new ArrayList<>();
+        long pageBytes = 0;
+        for (StoredMessage message : waiting.readyFrom(fromId)) {
+            if (page.size() >= countMax || pageBytes >= deliveryBytesMax) break;
+            page.add(message.delivery());
+            pageBytes += message.bytes;
+        }
+        return page;
+    }
+
+    /** Restarts the time after which an unused queue is deleted. */
+    public void touch(long nowMillis) {
+        usedMillis = nowMillis;
+    }
+
+    /** Applies delays and expiry, delivers, and then enforces the maximum length. */
+    public void advance(long nowMillis) {
+        for (StoredMessage next = waiting.takeExpired(nowMillis); next != null; next = waiting.takeExpired(nowMillis))
+            deadLetter(next, DeathReason.EXPIRED);
+        waiting.promoteDue(nowMillis);
+        if (waiting.readyCount() > 0 && !available.isEmpty()) dispatch();
+        if (options.overflow() == QueueOptions.Overflow.DROP_HEAD)
+            while (exceedsLength(0)) deadLetter(waiting.takeOldest(), DeathReason.MAXLEN);
+    }
+
+    /** Whether the queue is to be deleted, because its last consumer has gone or it was unused for too long. */
+    public boolean isAbandoned(long nowMillis) {
+        return isLeftByConsumers || nowMillis >= unusedUntilMillis();
+    }
+
+    /** When time alone changes the queue next; {@link MessageTerms#NEVER} if it will not. */
+    public long wakeMillis() {
+        return Math.min(waiting.nextChangeMillis(), unusedUntilMillis());
+    }
+
+    /** The heap of all messages, including the held ones. */
+    public long bytes() {
+        return bytes;
+    }
+
+    public Set<C> consumers() {
+        return consumers.keySet();
+    }
+
+    public QueueCounts counts() {
+        return new QueueCounts(
+                waiting.readyCount(),
+                held,
+                waiting.delayedCount(),
+                0,
+                listening,
+                0,
+                published,
+                delivered,
+                acknowledged,
+                dead);
+    }
+
+    private long unusedUntilMillis() {
+        if (options.unusedMillis() == NONE || listening > 0 || held > 0) return MessageTerms.NEVER;
+        return usedMillis + Math.min(options.unusedMillis(), MessageHeaders.NUMBER_MAX);
+    }
+
+    private boolean exceedsLength(int more) {
+        return options.lengthMax() != NONE && (long) waiting.readyCount() + more > options.lengthMax();
+    }
+
+    /** Hands out one message at a time, round robin, and sends each consumer its share as one delivery. */
+    private void dispatch() {
+        Optional<C> single = options.singleActiveConsumer() ? oldestListening() : Optional.empty();
+        Map<C, Share> shares = new LinkedHashMap<>();
+        while (waiting.readyCount() > 0 && !available.isEmpty()) {
+            C key = single.orElseGet(() -> available.iterator().next());
+            if (!available.remove(key)) break;
+            Consumer consumer = consumer(key);
+            Share share = shares.computeIfAbsent(key, first -> new Share());
+            QueueDelivery next = handNext(key, consumer);
+            share.deliveries.add(next);
+            share.bytes += heapBytes(next.message());
+            if (share.bytes >= deliveryBytesMax) available.remove(key);
+        }
+        shares.forEach((key, share) -> {
+            consumer(key).isWriting = true;
+            available.remove(key);
+            effects.deliver(key, share.deliveries);
+        });
+    }
+
+    private static final class Share {
+        final List<QueueDelivery> deliveries = new ArrayList<>();
+        long bytes;
+    }
+
+    private Optional<C> oldestListening() {
+        return consumers.entrySet().stream()
+                .filter(entry -> entry.getValue().prefetch > 0)
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private QueueDelivery handNext(C key, Consumer consumer) {
+        StoredMessage message = waiting.takeNext();
+        QueueDelivery delivery = message.delivery();
+        message.wasDelivered = true;
+        consumer.held.put(message.id, message);
+        held++;
+        delivered++;
+        updateAvailability(key, consumer);
+        return delivery;
+    }
+
+    private void settle(StoredMessage message, Outcome outcome, long nowMillis) {
+        held--;
+        usedMillis = nowMillis;
+        switch (outcome) {
+            case ACK -> {
+                bytes -= message.bytes;
+                acknowledged++;
+            }
+            case REJECT -> deadLetter(message, DeathReason.REJECTED);
+            case RELEASE -> requeue(message, 0, nowMillis);
+            case REQUEUE -> {
+                if (message.failures < Integer.MAX_VALUE) message.failures++;
+                if (options.deliveryLimit() != NONE && message.failures >= options.deliveryLimit())
+                    deadLetter(message, DeathReason.DELIVERY_LIMIT);
+                else requeue(message, options.retryPauseMillis(message.failures), nowMillis);
+            }
+        }
+    }
+
+    private void requeue(StoredMessage message, long pauseMillis, long nowMillis) {
+        message.dueMillis = nowMillis + Math.min(pauseMillis, MessageHeaders.NUMBER_MAX);
+        waiting.add(message, nowMillis);
+    }
+
+    private void deadLetter(StoredMessage message, DeathReason reason) {
+        bytes -= message.bytes;
+        dead++;
+        effects.deadLetter(message.message, reason);
+    }
+
+    private void updateAvailability(C key, Consumer consumer) {
+        if (!consumer.isWriting && consumer.held.size() < consumer.prefetch) available.add(key);
+        else available.remove(key);
+    }
+
+    private Consumer consumer(C key) {
+        return Objects.requireNonNull(consumers.get(key), "the owner names only consumers that it has subscribed");
+    }
+}

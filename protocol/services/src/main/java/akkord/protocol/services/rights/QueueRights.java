@@ -1,0 +1,43 @@
+package akkord.protocol.services.rights;
+
+import akkord.protocol.grpc.v1.CreateQueueRequest;
+import akkord.protocol.grpc.v1.DeleteQueueRequest;
+import akkord.protocol.grpc.v1.ListQueuesResponse;
+import akkord.protocol.grpc.v1.QueueKind;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
+
+/** The checks and filters of the service {@code QueueAdmin}. ACLs name a queue by {@link QueueName#topic}. */
+final class QueueRights {
+
+    private QueueRights() {}
+
+    static void create(Rights rights, CreateQueueRequest request) {
+        RequestChecks.onTopicOrCluster(rights, Operation.CREATE, QueueName.topic(request.getName()));
+        String deadLetters = request.getSettings().getDeadLetterQueue();
+        if (!deadLetters.isEmpty()) rights.require(Operation.WRITE, Resource.topic(QueueName.topic(deadLetters)));
+    }
+
+    static void delete(Rights rights, DeleteQueueRequest request) {
+        RequestChecks.onTopicOrCluster(rights, Operation.DELETE, QueueName.topic(request.getName()));
+    }
+
+    static ListQueuesResponse listed(Rights rights, ListQueuesResponse all) {
+        return ListQueuesResponse.newBuilder()
+                .addAllQueues(all.getQueuesList().stream()
+                        .filter(queue -> rights.sees(Resource.topic(QueueName.topic(queue.getName()))))
+                        .toList())
+                .build();
+    }
+
+    static long createdPartitions(CreateQueueRequest request, PartitionCounts counts) {
+        return request.getSettings().getKind() == QueueKind.QUEUE_KIND_DURABLE ? counts.created(1) : 0;
+    }
+
+    static long deletedPartitions(DeleteQueueRequest request, PartitionCounts counts) {
+        return counts.deleted(QueueName.topic(request.getName()));
+    }
+}
