@@ -269,9 +269,44 @@ step('the balancer is paused and resumed, and refuses to drain the only node', a
   await press('Cancel', dialog);
 });
 
+step('a queue is created, counted, looked into and purged', async () => {
+  await visit('queues');
+  await press('Create queue');
+  await fill({ queue: 'jobs', maxPriority: '300' });
+  await press('Create', dialog);
+  await see('max-priority', dialog.getByRole('alert'));
+  await fill({ maxPriority: '', deliveryLimit: '5' });
+  await submit('Create');
+  await see('delivery limit 5');
+  await see('No message is ready.');
+
+  kcat(['-P', '-t', 'jobs', '-H', `note=${MARKUP}`], `${ORDER}\n${MARKUP}\n`);
+  kcat(['-P', '-t', 'jobs', '-H', 'akkord-delay-ms=3600000'], 'later\n');
+  await press('Reload');
+  await page.getByRole('list', { name: 'Messages' }).getByRole('button', { name: /crème/ }).click();
+  await see('12345678901234567890', region('Body'));
+  await see(MARKUP, region('Headers'));
+  await see(/Published [\d.]+\/s/, region('Rates'));
+  assert.equal(await planted(), 0);
+
+  await api('QueueAdmin/Create', { name: GROUP, settings: { kind: 'QUEUE_KIND_TEMPORARY' } });
+  await visit('queues');
+  await page.getByRole('row', { name: /^jobs no consumer 2 0 1 0/ }).waitFor();
+  await page.getByRole('link', { name: GROUP }).click();
+  await press('Delete');
+  await fill({ confirmation: GROUP });
+  await submit('Delete');
+  await page.getByRole('link', { name: 'jobs' }).click();
+  await press('Purge');
+  await submit('Purge');
+  await see('Removed 3 messages from jobs.');
+  await see('No message is ready.');
+});
+
 step('no page is wider than a phone', async () => {
   await page.setViewportSize({ width: 360, height: 740 });
   const pages = { cluster: 'free of', topics: GROUP, 'topics/orders': 'hay', groups: GROUP, story: 'topic created' };
+  Object.assign(pages, { queues: 'jobs', 'queues/jobs': 'No message is ready.' });
   Object.assign(pages, { transactions: TRANSACTION, balance: 'Nothing needs', 'cluster/1': 'message.max', 'security/quotas': 'no quotas' });
   for (const [path, text] of Object.entries({ ...pages, [`groups/${encodeURIComponent(GROUP)}`]: 'longest pause' })) {
     await visit(path);

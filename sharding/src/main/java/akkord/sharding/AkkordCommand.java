@@ -7,6 +7,7 @@ import akkord.sharding.cli.consume.ConsumeCommand;
 import akkord.sharding.cli.group.GroupCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
+import akkord.sharding.cli.queue.QueueCommand;
 import akkord.sharding.cli.security.AclCommand;
 import akkord.sharding.cli.security.QuotaCommand;
 import akkord.sharding.cli.security.UserCommand;
@@ -40,6 +41,7 @@ public final class AkkordCommand implements Runnable {
             ConsumeCommand.class,
             QueryCommand.class,
             GroupCommand.class,
+            QueueCommand.class,
             TransactionCommand.class,
             ClusterCommand.class,
             BackupCommand.class,

@@ -11,6 +11,8 @@ import { Group } from './group.js';
 import { Groups } from './groups.js';
 import { Jump } from './jump.js';
 import { NodePage } from './node.js';
+import { Queue } from './queue.js';
+import { Queues } from './queues.js';
 import { Security } from './security.js';
 import { SignIn } from './sign-in.js';
 import { Story } from './story.js';
@@ -23,6 +25,7 @@ const SECTIONS = [
   { id: 'cluster', title: 'Cluster', All: Cluster, One: NodePage, titleOf: (id) => `Node ${id}` },
   { id: 'topics', title: 'Topics', All: Topics, One: Topic },
   { id: 'groups', title: 'Groups', All: Groups, One: Group },
+  { id: 'queues', title: 'Queues', All: Queues, One: Queue },
   { id: 'story', title: 'Story', All: Story },
   { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
   { id: 'balance', title: 'Balance', All: Balance },

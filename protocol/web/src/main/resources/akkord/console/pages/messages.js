@@ -231,7 +231,7 @@ function keyFilter(base64) {
   return key.endsWith('*') ? { key: hex(decode(base64).bytes), keyAs: 'Hex' } : { key };
 }
 
-function Header({ name, value }) {
+export function Header({ name, value }) {
   const payload = decode(value);
   return html`<div><span class="name"><bdi>${name}</bdi>: </span><bdi>${payload.text || html`<${Preview} payload=${payload} />`}</bdi></div>`;
 }

@@ -6,6 +6,7 @@ const ICONS = {
   cluster: 'M4 5h16v5H4zM4 14h16v5H4zM7.5 7.5h.01M7.5 16.5h.01',
   topics: 'M4 6h10M4 12h16M4 18h13',
   groups: 'M9 11a3 3 0 1 0 0-6 3 3 0 0 0 0 6M3 19c0-6 12-6 12 0M16 5c4 1 4 5 0 6M18 15c2 1 3 2 3 4',
+  queues: 'M3 7v10M7 7h4v10H7zM14 12h7M18 9l3 3-3 3',
   story: 'M12 20a8 8 0 1 0 0-16 8 8 0 0 0 0 16M12 8v4l3 2',
   transactions: 'M4 8h15M15 4l4 4-4 4M20 16H5M9 12l-4 4 4 4',
   balance: 'M12 4v16M8 20h8M5 7h14M5 7l-3 7c2 2 4 2 6 0zM19 7l-3 7c2 2 4 2 6 0z',

@@ -22,15 +22,19 @@ import akkord.protocol.grpc.v1.AlterNodeConfigRequest;
 import akkord.protocol.grpc.v1.AlterQuotaRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.Balance;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.Cluster;
+import akkord.protocol.grpc.v1.CreateQueueRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DeleteQueueRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeNodeConfigRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.DrainNodeRequest;
@@ -41,19 +45,23 @@ import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.ListQueuesRequest;
 import akkord.protocol.grpc.v1.ListQuotasRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.MeasureGroupsRequest;
 import akkord.protocol.grpc.v1.MeasureNodesRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.PauseBalanceRequest;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.RemoveAclsRequest;
 import akkord.protocol.grpc.v1.RemoveUserRequest;
 import akkord.protocol.grpc.v1.ResumeBalanceRequest;
@@ -129,6 +137,13 @@ public final class ConsoleRoutes {
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
                 unary(Groups.class, "Delete", DeleteGroupRequest::getDefaultInstance, Groups::delete),
+                unary(QueueAdmin.class, "Create", CreateQueueRequest::getDefaultInstance, QueueAdmin::create),
+                unary(QueueAdmin.class, "List", ListQueuesRequest::getDefaultInstance, QueueAdmin::list),
+                unary(QueueAdmin.class, "Measure", MeasureQueuesRequest::getDefaultInstance, QueueAdmin::measure),
+                unary(QueueAdmin.class, "Describe", DescribeQueueRequest::getDefaultInstance, QueueAdmin::describe),
+                unary(QueueAdmin.class, "Browse", BrowseQueueRequest::getDefaultInstance, QueueAdmin::browse),
+                unary(QueueAdmin.class, "Purge", PurgeQueueRequest::getDefaultInstance, QueueAdmin::purge),
+                unary(QueueAdmin.class, "Delete", DeleteQueueRequest::getDefaultInstance, QueueAdmin::delete),
                 unary(Transactions.class, "List", ListTransactionsRequest::getDefaultInstance, Transactions::list),
                 unary(
                         Transactions.class,

@@ -1,0 +1,30 @@
+package akkord.sharding.cli.queue;
+
+import akkord.sharding.cli.Invocation;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord queue}: names its subcommands. */
+@Command(
+        name = "queue",
+        description = "Create, list, describe, purge and delete work queues.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            QueueCreateCommand.class,
+            QueueListCommand.class,
+            QueueDescribeCommand.class,
+            QueuePurgeCommand.class,
+            QueueDeleteCommand.class
+        })
+public final class QueueCommand implements Runnable {
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw Invocation.misuse(spec, "Say what to do with queues: create, list, describe, purge or delete.");
+    }
+}

@@ -1,0 +1,58 @@
+package akkord.sharding.cli.queue;
+
+import akkord.protocol.grpc.v1.DeleteQueueRequest;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.Quantities;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.QueueMethods;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord queue delete}. */
+@Command(
+        name = "delete",
+        description = "Delete work queues with their messages. The first that cannot be deleted ends the command.",
+        footer = {"", "Example:", "  akkord queue delete jobs --if-empty"})
+final class QueueDeleteCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "QUEUE", arity = "1..*", description = "The names of the queues.")
+    private final List<String> names = new ArrayList<>();
+
+    @Option(names = "--if-unused", description = "Refuse if the queue has consumers.")
+    private boolean ifUnused;
+
+    @Option(names = "--if-empty", description = "Refuse if the queue has messages.")
+    private boolean ifEmpty;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (AkkordClient client = connection.open()) {
+            for (String name : names) {
+                DeleteQueueRequest request = DeleteQueueRequest.newBuilder()
+                        .setName(name)
+                        .setIfUnused(ifUnused)
+                        .setIfEmpty(ifEmpty)
+                        .build();
+                long removed = client.call(QueueMethods.DELETE, request).getRemoved();
+                Invocation.out(spec)
+                        .println("Deleted queue " + name + " with " + Quantities.count(removed, "ready message") + ".");
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,107 @@
+package akkord.sharding.cli.queue;
+
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
+import akkord.protocol.grpc.v1.QueueSettings;
+import akkord.protocol.grpc.v1.QueueStatistics;
+import akkord.protocol.grpc.v1.QueueSummary;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.MessageJson;
+import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.output.Quantities;
+import akkord.sharding.cli.output.Table;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.QueueMethods;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord queue describe}. */
+@Command(
+        name = "describe",
+        description = "Show a work queue's messages, consumers and settings.",
+        footer = {"", "Example:", "  akkord queue describe jobs"})
+final class QueueDescribeCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "QUEUE", description = "The queue's name.")
+    private String name = "";
+
+    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
+    private OutputFormat output = OutputFormat.TEXT;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        DescribeQueueRequest request =
+                DescribeQueueRequest.newBuilder().setName(name).build();
+        try (AkkordClient client = connection.open()) {
+            QueueSummary queue = client.call(QueueMethods.DESCRIBE, request).getQueue();
+            if (output == OutputFormat.JSON) Invocation.out(spec).println(MessageJson.of(queue));
+            else print(queue, Invocation.out(spec));
+        }
+        return 0;
+    }
+
+    private static void print(QueueSummary queue, PrintWriter out) {
+        String topic = queue.getTopic().isEmpty() ? "" : ", in topic " + queue.getTopic();
+        out.println("Queue " + QueueText.printable(queue.getName()) + ": " + QueueText.kind(queue) + topic);
+        out.println();
+        QueueStatistics now = queue.getStatistics();
+        new Table("READY", "HELD", "DELAYED", "CONSUMERS", "PUBLISHED", "DELIVERED", "ACKNOWLEDGED", "DEAD")
+                .row(
+                        now.getReady(),
+                        now.getHeld(),
+                        now.getDelayed(),
+                        now.getConsumers(),
+                        now.getPublishedTotal(),
+                        now.getDeliveredTotal(),
+                        now.getAcknowledgedTotal(),
+                        now.getDeadTotal())
+                .print(out);
+        if (now.getDeadLettersDue() > 0)
+            out.println(
+                    "Waiting for the dead-letter queue: " + Quantities.count(now.getDeadLettersDue(), "message") + ".");
+        long settled = now.getRetained() - now.getReady() - now.getHeld() - now.getDelayed() - now.getDeadLettersDue();
+        if (settled > 0)
+            out.println(
+                    "Settled, but kept on disk behind an older message: " + Quantities.count(settled, "message") + ".");
+        Map<String, Object> settings = settings(queue.getSettings());
+        if (settings.isEmpty()) return;
+        out.println();
+        Table table = new Table("SETTING", "VALUE");
+        settings.forEach(
+                (setting, value) -> table.row(QueueText.printable(setting), QueueText.printable(value.toString())));
+        table.print(out);
+    }
+
+    /** The settings that are not at their defaults, under the names of the options of {@code queue create}. */
+    private static Map<String, Object> settings(QueueSettings settings) {
+        Map<String, Object> shown = new TreeMap<>();
+        if (settings.getAutoDelete()) shown.put("auto-delete", true);
+        if (settings.hasUnusedMs()) shown.put("delete-unused-after", Millis.text(settings.getUnusedMs()));
+        if (settings.hasMaxLength()) shown.put("max-length", settings.getMaxLength());
+        if (settings.getRejectWhenFull()) shown.put("reject-when-full", true);
+        if (settings.hasTtlMs()) shown.put("ttl", Millis.text(settings.getTtlMs()));
+        if (settings.getMaxPriority() > 0) shown.put("max-priority", settings.getMaxPriority());
+        if (settings.hasDeliveryLimit()) shown.put("delivery-limit", settings.getDeliveryLimit());
+        if (settings.getRetryMs() > 0) shown.put("retry", Millis.text(settings.getRetryMs()));
+        if (settings.hasMaxRetryMs()) shown.put("max-retry", Millis.text(settings.getMaxRetryMs()));
+        if (settings.getSingleActiveConsumer()) shown.put("single-active-consumer", true);
+        if (!settings.getDeadLetterQueue().isEmpty()) shown.put("dead-letter-queue", settings.getDeadLetterQueue());
+        settings.getArgumentsMap().forEach((argument, value) -> shown.put("argument " + argument, value));
+        return shown;
+    }
+}
