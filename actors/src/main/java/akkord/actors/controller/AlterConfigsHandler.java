@@ -19,6 +19,7 @@ import akkord.protocol.group.GroupName;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -114,10 +115,17 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
             refuseIfInvalid(TopicConfigSchema.validate(settings));
-            QueueTopics.checkChange(topic, topic.partitions().size(), settings);
+            if (becomesQueue(topic, change))
+                QueueTopics.checkNew(state, name, topic.partitions().size(), settings);
+            else QueueTopics.checkChange(topic, topic.partitions().size(), settings);
             RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
+        }
+
+        private static boolean becomesQueue(TopicImage topic, ConfigChange change) {
+            return !topic.config().containsKey(QueueConfig.KEY)
+                    && change.ops().stream().anyMatch(op -> op.kind() == ConfigOp.Kind.RESTORE);
         }
 
         void alterNode(ConfigChange change) {

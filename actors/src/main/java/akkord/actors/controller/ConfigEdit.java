@@ -36,7 +36,7 @@ record ConfigEdit(Function<String, Optional<ConfigKey>> keys, Function<ConfigKey
 
     private void apply(Map<String, String> settings, ConfigOp op) {
         switch (op.kind()) {
-            case SET -> settings.put(op.name(), value(op));
+            case SET, RESTORE -> settings.put(op.name(), value(op));
             case DELETE -> settings.remove(op.name());
             case APPEND -> edit(settings, op, true);
             case SUBTRACT -> edit(settings, op, false);

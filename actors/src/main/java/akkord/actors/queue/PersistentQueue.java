@@ -185,7 +185,8 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         context.chores()
                 .get()
                 .thenCompose(chores -> chores.copyDeadLetters(queue, letters.reason(), letters.offsets()))
-                .whenComplete((copied, failure) -> ref.tell(new CopyEnded(failure == null ? copied : List.of(), failure)));
+                .whenComplete(
+                        (copied, failure) -> ref.tell(new CopyEnded(failure == null ? copied : List.of(), failure)));
     }
 
     private boolean hasProcessEnded(String process) {

@@ -19,8 +19,8 @@ public final class QueueKeeper {
 
     private static final String PREFIX = TYPE + "|";
 
-    private static final Gatherer.Kinds<KeeperCommand> KINDS = new Gatherer.Kinds<>(
-            KeeperCommand.class, Set.of(PersistentQueue.CopyEnded.class), KeeperCommand.Stop.STOP);
+    private static final Gatherer.Kinds<KeeperCommand> KINDS =
+            new Gatherer.Kinds<>(KeeperCommand.class, Set.of(PersistentQueue.CopyEnded.class), KeeperCommand.Stop.STOP);
 
     private QueueKeeper() {}
 

@@ -63,7 +63,8 @@ class RoutingChecksTest {
         TopicImage topic = cluster.image.topics().get("orders");
         assertThat(topic.routingAt(created)).isNull();
         assertThat(topic.routingAt(created + 1)).isNull();
-        for (int i = 2; i <= 6; i++) assertThat(topic.routingAt(created + i).by()).isEqualTo("header:h" + i);
+        for (int i = 2; i <= 6; i++)
+            assertThat(topic.routingAt(created + i).by()).isEqualTo("header:h" + i);
         assertThat(topic.routingChanges()).hasSize(5);
     }
 

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param others the partitions for values that are missing or not listed; null if the list has no {@code *}
  */
 public record RoutingRule(
-        Source source, String argument, Map<ByteString, Partitions> listed, @Nullable Partitions others) {
+        Source source,
+        String argument,
+        Map<ByteString, Partitions> listed,
+        @Nullable Partitions others) {
 
     /** Both settings are in every node's metadata, with their last few changes. */
     private static final int TEXT_LENGTH_MAX = 8192;

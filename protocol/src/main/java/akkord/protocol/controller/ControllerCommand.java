@@ -95,7 +95,9 @@ public sealed interface ControllerCommand extends ControllerMessage {
             SET,
             DELETE,
             APPEND,
-            SUBTRACT
+            SUBTRACT,
+            /** As SET, and may make a restored topic a queue. No client can name it; it needs {@code Feature.QUEUES}. */
+            RESTORE
         }
     }
 

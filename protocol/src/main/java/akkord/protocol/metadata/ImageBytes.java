@@ -15,7 +15,10 @@ public final class ImageBytes {
                 + 50L * topic.expansions().size();
         for (TopicImage.RoutingChange change : topic.routingChanges()) {
             RoutingSettings before = change.before();
-            bytes += 60 + (before == null ? 0 : 3L * (before.by().length() + before.values().length()));
+            bytes += 60
+                    + (before == null
+                            ? 0
+                            : 3L * (before.by().length() + before.values().length()));
         }
         for (PartitionImage partition : topic.partitions()) bytes += of(partition);
         return bytes;

@@ -56,7 +56,8 @@ public record TopicImage(
         RoutingSettings before = RoutingSettings.of(config);
         if (!before.equals(RoutingSettings.of(newConfig))) history.add(new RoutingChange(version, before));
         if (history.size() > ROUTING_CHANGES_MAX + 1) history.remove(0);
-        if (history.size() > ROUTING_CHANGES_MAX) history.set(0, new RoutingChange(history.get(0).version(), null));
+        if (history.size() > ROUTING_CHANGES_MAX)
+            history.set(0, new RoutingChange(history.get(0).version(), null));
         return new TopicImage(name, id, internal, newConfig, partitions, expansions, history);
     }
 

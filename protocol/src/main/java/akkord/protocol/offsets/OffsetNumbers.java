@@ -10,7 +10,8 @@ public final class OffsetNumbers {
 
     public int get(long offset) {
         int number = 0;
-        for (int digit = 0; digit < digits.size(); digit++) if (digits.get(digit).contains(offset)) number |= 1 << digit;
+        for (int digit = 0; digit < digits.size(); digit++)
+            if (digits.get(digit).contains(offset)) number |= 1 << digit;
         return number;
     }
 

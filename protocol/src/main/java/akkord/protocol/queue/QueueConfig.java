@@ -97,7 +97,8 @@ public record QueueConfig(String name, QueueOptions options) {
 
     private static Optional<TopicImage> stores(MetadataImage image, String topic, String name) {
         return image.topic(topic)
-                .filter(found -> of(found).filter(queue -> queue.name.equals(name)).isPresent());
+                .filter(found ->
+                        of(found).filter(queue -> queue.name.equals(name)).isPresent());
     }
 
     private static Map<String, String> fields(QueueOptions options) {
@@ -140,7 +141,8 @@ public record QueueConfig(String name, QueueOptions options) {
             case "delivery-limit" -> options.deliveryLimit((int) number(key, value, 1, Integer.MAX_VALUE));
             case "retry-ms" -> options.retryMillis(number(key, value, 0, most));
             case "max-retry-ms" -> options.retryMillisMax(number(key, value, 0, most));
-            case "single-active-consumer" -> options.singleActiveConsumer(oneOf(key, value, new Boolean[] {true, false}));
+            case "single-active-consumer" ->
+                options.singleActiveConsumer(oneOf(key, value, new Boolean[] {true, false}));
             case "dead-letter-queue" -> options.deadLetterQueue(value);
             default -> throw new IllegalArgumentException("there is no option " + key);
         }

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,13 +55,14 @@ final class RecordReplay implements AutoCloseable {
         try (BatchFile file = new BatchFile(path, partition.getBytes())) {
             while (file.hasNext()) uncommitted.add(file.next());
         }
+        LongPredicate unsettled = BackedUpQueues.unsettled(topic);
         request.setTopic(topic.getName()).setPartition(partition.getPartition());
         try (BatchFile file = new BatchFile(path, partition.getBytes())) {
             while (file.hasNext()) {
                 ByteBuffer batch = file.next();
                 BatchReader records = new BatchReader(batch, DECOMPRESSED_BYTES_MAX, uncommitted);
                 while (records.next())
-                    if (records.offset() >= partition.getStartOffset())
+                    if (records.offset() >= partition.getStartOffset() && unsettled.test(records.offset()))
                         add(record(records), RecordBatch.compressionCodec(batch, 0), offsets.next(records.offset()));
             }
         }

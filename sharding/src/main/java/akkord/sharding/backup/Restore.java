@@ -14,6 +14,7 @@ import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.queue.QueueConfig;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BackupMethods;
 import akkord.sharding.client.Methods;
@@ -129,12 +130,16 @@ public final class Restore {
             for (BackupTopic topic : contents.getTopicsList()) {
                 node.call(
                         Methods.CREATE_TOPIC,
-                        creation(topic).putAllConfig(WHILE_FILLED).build());
+                        creation(topic)
+                                .removeConfig(QueueConfig.KEY)
+                                .putAllConfig(WHILE_FILLED)
+                                .build());
                 created.add(topic.getName());
             }
             fill(listener);
             for (BackupGroup group : contents.getGroupsList()) restore(group);
-            for (BackupTopic topic : contents.getTopicsList()) configure(topic);
+            for (BackupTopic topic : contents.getTopicsList()) if (!BackedUpQueues.isQueue(topic)) configure(topic);
+            for (BackupTopic queue : BackedUpQueues.inStartOrder(contents.getTopicsList())) startQueue(queue);
         } catch (IOException | ServerRefusedException failed) {
             if (created.isEmpty()) throw failed;
             // the topics are not deleted here, because a producer may have written to them
@@ -221,6 +226,12 @@ public final class Restore {
                         .toList())
                 .build();
         Retries.of(() -> node.call(Methods.ALTER_CONFIG, own));
+    }
+
+    /** A queue is filled as a plain topic, so that its messages keep their timestamps and none is delivered early. */
+    private void startQueue(BackupTopic queue) throws IOException, InterruptedException {
+        BackupTopic settings = queue.toBuilder().clearPartitions().clearQueue().build();
+        Retries.of(() -> node.call(BackupMethods.RESTORE_QUEUE, settings));
     }
 
     private static String named(Collection<String> topics) {

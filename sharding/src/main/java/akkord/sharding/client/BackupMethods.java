@@ -2,6 +2,7 @@ package akkord.sharding.client;
 
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupGroup;
+import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.DescribeContentsRequest;
 import akkord.protocol.grpc.v1.HoldRequest;
 import akkord.protocol.grpc.v1.HoldResponse;
@@ -34,6 +35,8 @@ public final class BackupMethods {
             "Backups/ReadBatches", ReadBatchesRequest.getDefaultInstance(), ReadBatchesResponse.getDefaultInstance());
     public static final MethodDescriptor<BackupGroup, RestoreResponse> RESTORE_GROUP = Methods.unary(
             "Backups/RestoreGroup", BackupGroup.getDefaultInstance(), RestoreResponse.getDefaultInstance());
+    public static final MethodDescriptor<BackupTopic, RestoreResponse> RESTORE_QUEUE = Methods.unary(
+            "Backups/RestoreQueue", BackupTopic.getDefaultInstance(), RestoreResponse.getDefaultInstance());
     public static final MethodDescriptor<RestoreSettingsRequest, RestoreResponse> RESTORE_SETTINGS = Methods.unary(
             "Backups/RestoreSettings",
             RestoreSettingsRequest.getDefaultInstance(),

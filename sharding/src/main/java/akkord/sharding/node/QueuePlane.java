@@ -87,8 +87,11 @@ final class QueuePlane {
             throw new IllegalStateException("the node stops");
         KeeperSharding.start(
                 system,
-                new QueueContext(QueueSettings.from(config), metadata::image, System::currentTimeMillis, () -> queues()
-                        .thenApply(DurableQueues::chores)));
+                new QueueContext(
+                        QueueSettings.from(config),
+                        metadata::image,
+                        System::currentTimeMillis,
+                        () -> queues().thenApply(DurableQueues::chores)));
         system.systemActorOf(
                 GroupWatch.create(this::sweep, config.getDuration("sweep-interval"), link.get()::nodeLost),
                 "queue-watch",

@@ -29,9 +29,8 @@ public final class KeeperSharding {
                 .init(Entity.of(
                                 KEEPERS,
                                 entity -> QueueKeeper.create(
-                                        context,
-                                        TopicId.parse(entity.getEntityId()),
-                                        self -> entity.getShard().tell(new ClusterSharding.Passivate<>(self))))
+                                        context, TopicId.parse(entity.getEntityId()), self -> entity.getShard()
+                                                .tell(new ClusterSharding.Passivate<>(self))))
                         .withRole(ROLE)
                         .withEntityProps(GroupSharding.JOURNAL_DISPATCHER)
                         .withMessageExtractor(new HashCodeMessageExtractor<>(SHARDS))

@@ -39,6 +39,7 @@ public record KeeperSweep(
         List<TopicId> asked = List.copyOf(orphans.subList(0, Math.min(orphans.size(), QUEUES_PER_RUN_MAX)));
         controller
                 .<DeletedTopics>ask(replyTo -> new FindDeletedTopics(asked, replyTo))
-                .thenAccept(deleted -> deleted.topics().forEach(queue -> keepers.ask(queue, new KeeperRequest.Forget())));
+                .thenAccept(
+                        deleted -> deleted.topics().forEach(queue -> keepers.ask(queue, new KeeperRequest.Forget())));
     }
 }

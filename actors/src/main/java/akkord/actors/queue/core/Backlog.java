@@ -5,9 +5,9 @@ import akkord.protocol.offsets.OffsetNumbers;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Schedule;
 import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.keeper.Arrival;
-import akkord.protocol.queue.DeathReason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -57,7 +57,16 @@ final class Backlog {
 
     Backlog() {
         this(new StoredBacklog(
-                new byte[0], Map.of(), new byte[0], new byte[0], Map.of(), List.of(), List.of(), List.of(), List.of(), 0));
+                new byte[0],
+                Map.of(),
+                new byte[0],
+                new byte[0],
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                0));
     }
 
     Backlog(StoredBacklog stored) {
@@ -149,9 +158,11 @@ final class Backlog {
     }
 
     void fireTimers(Policy policy) {
-        dueTimes.fire(policy.nowMillis(), span -> Span.forEach(List.of(span), offset -> {
-            if (delayed.remove(offset)) lane(priorities.get(offset)).add(offset);
-        }));
+        dueTimes.fire(
+                policy.nowMillis(),
+                span -> Span.forEach(List.of(span), offset -> {
+                    if (delayed.remove(offset)) lane(priorities.get(offset)).add(offset);
+                }));
         OffsetSet overdue = new OffsetSet();
         expiryTimes.fire(policy.nowMillis(), overdue::add);
         overdue.forEach(offset -> {
@@ -217,6 +228,11 @@ final class Backlog {
         List<Span> spans = new ArrayList<>();
         collect(oldest.getValue(), countMax, spans);
         return new QueueEffect.CopyLetters(oldest.getKey(), spans);
+    }
+
+    /** The unfinished messages from {@code from} to {@code below}, exclusive. */
+    OffsetSet unfinished(long from, long below) {
+        return open.between(from, below);
     }
 
     int mark(long offset) {

@@ -35,7 +35,14 @@ final class Holder {
 
     Holder(QueueEvent.Joined joined) {
         this(new StoredConsumer(
-                joined.consumer(), joined.process(), joined.listens(), joined.exclusive(), 0, 0, List.of(), new byte[0]));
+                joined.consumer(),
+                joined.process(),
+                joined.listens(),
+                joined.exclusive(),
+                0,
+                0,
+                List.of(),
+                new byte[0]));
     }
 
     StoredConsumer stored() {

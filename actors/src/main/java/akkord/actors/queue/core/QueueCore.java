@@ -80,6 +80,7 @@ public final class QueueCore {
         else if (request instanceof KeeperRequest.Count) onCount(to, nowMillis);
         else if (request instanceof KeeperRequest.Purge purge) onPurge(purge.end(), to, nowMillis);
         else if (request instanceof KeeperRequest.Browse browse) onBrowse(browse, to, nowMillis);
+        else if (request instanceof KeeperRequest.ListUnfinished list) onListUnfinished(list.from(), to);
         else if (request instanceof KeeperRequest.Touch) {
             lastUsedMillis = nowMillis;
             out.answer(to, new KeeperReply.Done());
@@ -170,7 +171,8 @@ public final class QueueCore {
             if (report.from() < state.end()) truncate(report.from(), nowMillis);
             if (state.start() < Math.min(report.logStart(), state.end())) out.emit(new Trimmed(report.logStart()));
             if (report.to() > state.end() && !isFull())
-                out.emit(new Arrived(withoutPastDelays(report.arrivals(), nowMillis), report.to(), report.leaderEpoch()));
+                out.emit(new Arrived(
+                        withoutPastDelays(report.arrivals(), nowMillis), report.to(), report.leaderEpoch()));
         }
         out.answer(to, new KeeperReply.Position(state.start(), state.end(), state.leaderEpoch(), isFull()));
     }
@@ -210,6 +212,12 @@ public final class QueueCore {
             offset = state.backlog().nextReady(offset + 1);
         }
         out.answer(to, new KeeperReply.Listed(offers));
+    }
+
+    private void onListUnfinished(long from, Consumer<KeeperReply> to) {
+        long below = Math.min(state.end(), Math.max(from, state.start()) + KeeperReply.Unfinished.RANGE_MAX);
+        byte[] offsets = state.backlog().unfinished(from, below).toBytes();
+        out.answer(to, new KeeperReply.Unfinished(offsets, below, below == state.end()));
     }
 
     private void onForget(Consumer<KeeperReply> to) {

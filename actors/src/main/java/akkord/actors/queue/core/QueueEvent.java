@@ -21,7 +21,12 @@ public sealed interface QueueEvent extends QueuePersisted {
 
     /** The consumer's request {@code number} was applied. */
     record Settled(
-            String consumer, long number, boolean listens, List<Settlement> settlements, List<Span> unused, Policy policy)
+            String consumer,
+            long number,
+            boolean listens,
+            List<Settlement> settlements,
+            List<Span> unused,
+            Policy policy)
             implements QueueEvent {}
 
     /** The consumer holds these messages, which were ready. */

@@ -41,7 +41,11 @@ public final class ConsumerCore<C> {
         CLOSE
     }
 
-    private record Call<C>(Kind kind, Outcome outcome, List<Long> offsets, @Nullable C handle) {}
+    private record Call<C>(
+            Kind kind,
+            Outcome outcome,
+            List<Long> offsets,
+            @Nullable C handle) {}
 
     private final String id;
     private final String process;
@@ -126,7 +130,16 @@ public final class ConsumerCore<C> {
         boolean pulls = !sent.isEmpty() && sent.get(sent.size() - 1).kind == Kind.PULL;
         int room = step == Step.JOIN ? 0 : pulls ? 1 : room();
         unanswered = new Sync(
-                id, process, ++number, step, prefetch > 0, exclusive, lastGrant, room, settlements, List.copyOf(unused));
+                id,
+                process,
+                ++number,
+                step,
+                prefetch > 0,
+                exclusive,
+                lastGrant,
+                room,
+                settlements,
+                List.copyOf(unused));
         unused.clear();
         sentMillis = nowMillis;
         return unanswered;
@@ -228,8 +241,8 @@ public final class ConsumerCore<C> {
     private void enqueueSettlement(List<Long> offsets, Outcome outcome, @Nullable C call) {
         int from = 0;
         for (; offsets.size() - from > Sync.SETTLED_MAX; from += Sync.SETTLED_MAX)
-            waiting.add(
-                    new Call<>(Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, from + Sync.SETTLED_MAX)), null));
+            waiting.add(new Call<>(
+                    Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, from + Sync.SETTLED_MAX)), null));
         waiting.add(new Call<>(Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, offsets.size())), call));
     }
 

@@ -31,5 +31,15 @@ public sealed interface KeeperReply extends KeeperMessage {
 
     record Listed(List<Offer> offers) implements KeeperReply {}
 
+    /**
+     * @param offsets the unfinished messages from the requested offset to {@code below}, in the stored form of {@code OffsetSet}
+     * @param isLast whether the keeper knows no later message
+     */
+    record Unfinished(byte[] offsets, long below, boolean isLast) implements KeeperReply {
+
+        /** Keeps the bitmap at half the size of a message between nodes. */
+        public static final int RANGE_MAX = 1 << 20;
+    }
+
     record Done() implements KeeperReply {}
 }

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @Type(value = KeeperRequest.Count.class, name = "count"),
     @Type(value = KeeperRequest.Purge.class, name = "purge"),
     @Type(value = KeeperRequest.Browse.class, name = "browse"),
+    @Type(value = KeeperRequest.ListUnfinished.class, name = "list-unfinished"),
     @Type(value = KeeperRequest.Touch.class, name = "touch"),
     @Type(value = KeeperRequest.Forget.class, name = "forget")
 })
@@ -35,6 +36,9 @@ public sealed interface KeeperRequest {
 
     /** Lists ready messages by offset. Answered with {@link KeeperReply.Listed}. */
     record Browse(long from, int countMax) implements KeeperRequest {}
+
+    /** Lists the unfinished messages from an offset on, for a backup. Answered with {@link KeeperReply.Unfinished}. */
+    record ListUnfinished(long from) implements KeeperRequest {}
 
     /** Counts as a use of the queue. Answered with {@link KeeperReply.Done}. */
     record Touch() implements KeeperRequest {}

@@ -5,6 +5,7 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartitions;
+import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.transaction.TransactionAccess;
@@ -13,7 +14,7 @@ import java.util.function.Predicate;
 /**
  * The node's services for backups.
  *
- * @param isCompacted decides by a topic's effective settings
+ * @param isCompacted whether a topic needs the hold on compaction: it is compacted, or is a queue, which deletes settled messages
  */
 public record BackupContext(
         int nodeId,
@@ -24,4 +25,5 @@ public record BackupContext(
         GroupAccess groups,
         ShareOffsets shares,
         TransactionAccess transactions,
+        KeeperAccess queues,
         Predicate<TopicImage> isCompacted) {}

@@ -1,11 +1,14 @@
 package akkord.protocol.services.backup;
 
 import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
 import akkord.protocol.controller.ControllerCommand.ConfigOp;
 import akkord.protocol.controller.ControllerCommand.TopicResults;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.group.GroupName;
@@ -24,10 +27,13 @@ import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.transaction.TransactionListing;
 import akkord.protocol.transaction.TransactionPhase;
 import java.util.List;
@@ -46,12 +52,14 @@ public final class BackupsService implements Backups {
     private static final Pattern NOT_COPIED = Pattern.compile(
             "listener|ssl\\.|sasl\\.|password|replication\\.throttled|drained\\.nodes|balance\\.paused");
 
+    private final ActorSystem<?> system;
     private final BackupContext context;
     private final BackupHolds holds;
     private final LedLogs logs;
     private final GroupPositions groups;
 
     public BackupsService(ActorSystem<?> system, BackupContext context) {
+        this.system = system;
         this.context = context;
         this.holds = BackupHolds.of(system);
         this.logs = new LedLogs(system, context);
@@ -89,17 +97,32 @@ public final class BackupsService implements Backups {
     @Override
     public CompletionStage<BackupContents> describeContents(DescribeContentsRequest in) {
         MetadataImage image = context.metadata().image();
-        return groups.read(image).thenApply(positions -> BackupContents.newBuilder()
+        return groups.read(image).thenCombine(topics(image), (positions, topics) -> BackupContents.newBuilder()
                 .setClusterId(image.clusterId())
                 .setTakenMs(System.currentTimeMillis())
                 .putAllConfig(copied(image.nodeConfig().getOrDefault(ALL_NODES, Map.of())))
-                .addAllTopics(new TreeMap<>(image.topics())
-                        .values().stream()
-                                .filter(topic -> !topic.internal())
-                                .map(this::topic)
-                                .toList())
+                .addAllTopics(topics)
                 .addAllGroups(positions)
                 .build());
+    }
+
+    private CompletionStage<List<BackupTopic>> topics(MetadataImage image) {
+        return Source.from(new TreeMap<>(image.topics()).values())
+                .filter(topic -> !topic.internal())
+                .mapAsync(system.settings().config().getInt("akkord.backup.groups-at-a-time-max"), this::withQueue)
+                .runWith(Sink.seq(), system);
+    }
+
+    private CompletionStage<BackupTopic> withQueue(TopicImage topic) {
+        if (!topic.config().containsKey(QueueConfig.KEY)) return CompletableFuture.completedFuture(topic(topic));
+        return UnsettledMessages.of(context.queues(), topic.id())
+                .thenApply(queue -> topic(topic).toBuilder().setQueue(queue).build())
+                .exceptionally(failure -> {
+                    Refusal why = GrpcStatuses.refusal(failure);
+                    // the caller retries an unavailable keeper, and then no longer finds a deleted queue
+                    throw new RefusedException(
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE, "queue " + topic.name() + ": " + why.message());
+                });
     }
 
     private BackupTopic topic(TopicImage topic) {
@@ -140,6 +163,17 @@ public final class BackupsService implements Backups {
         String name = in.getName().isEmpty() ? "" : GroupName.checked(in.getName());
         return alter(ConfigChange.ofGroup(name, false, set(in.getConfigMap())))
                 .thenCompose(altered -> groups.restore(in).thenApply(restored -> altered));
+    }
+
+    @Override
+    public CompletionStage<RestoreResponse> restoreQueue(BackupTopic in) {
+        Feature.QUEUES.refusalAt(context.metadata().image().featureLevel()).ifPresent(refusal -> {
+            throw new RefusedException(refusal);
+        });
+        List<ConfigOp> ops = in.getConfigMap().entrySet().stream()
+                .map(entry -> new ConfigOp(entry.getKey(), ConfigOp.Kind.RESTORE, entry.getValue()))
+                .toList();
+        return alter(new ConfigChange(in.getName(), null, true, ops));
     }
 
     @Override

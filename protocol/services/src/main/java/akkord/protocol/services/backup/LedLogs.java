@@ -70,7 +70,7 @@ final class LedLogs {
         if (context.isCompacted().test(topic) && !holds.holdsCompaction(wanted.getBackupId()))
             throw new RefusedException(
                     ErrorCode.INVALID_UPDATE_VERSION,
-                    "node " + context.nodeId() + " may have compacted " + name
+                    "node " + context.nodeId() + " may have compacted or trimmed " + name
                             + " since the backup began: take the backup again");
         PartitionView view = partition.view();
         LogReader log = view.log();

@@ -1,6 +1,5 @@
 package akkord.protocol.services.node;
 
-import akkord.protocol.queue.keeper.KeeperAccess;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.balance.BalanceAccess;
 import akkord.protocol.config.BrokerSettings;
@@ -12,6 +11,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
+import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.services.access.DoorSecurity;
 import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.services.cluster.ClusterContext;

@@ -1,19 +1,8 @@
 package akkord.protocol.services.node;
 
-import akkord.protocol.services.queue.Queues;
-import akkord.protocol.services.queue.admin.QueueAdminService;
-import akkord.protocol.services.queue.admin.QueueMetrics;
-import akkord.protocol.services.queue.temporary.CombinedQueues;
-import akkord.protocol.services.queue.temporary.TemporaryQueues;
-import akkord.protocol.grpc.v1.QueueAdmin;
-import java.util.function.Supplier;
-import com.google.common.base.Suppliers;
-import akkord.protocol.services.queue.guard.GuardedQueues;
-import akkord.protocol.services.queue.durable.DurableSettings;
-import akkord.protocol.services.queue.durable.DurableContext;
-import akkord.protocol.services.queue.durable.DurableQueues;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.grpc.health.v1.Health;
@@ -31,11 +20,13 @@ import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryClient;
+import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.services.access.DoorSecurity;
@@ -77,6 +68,15 @@ import akkord.protocol.services.produce.ProducerService;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.admin.QueueAdminService;
+import akkord.protocol.services.queue.admin.QueueMetrics;
+import akkord.protocol.services.queue.durable.DurableContext;
+import akkord.protocol.services.queue.durable.DurableQueues;
+import akkord.protocol.services.queue.durable.DurableSettings;
+import akkord.protocol.services.queue.guard.GuardedQueues;
+import akkord.protocol.services.queue.temporary.CombinedQueues;
+import akkord.protocol.services.queue.temporary.TemporaryQueues;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.security.SecurityService;
 import akkord.protocol.services.topic.TopicContext;
@@ -87,10 +87,12 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,9 +130,12 @@ public final class NodeServices {
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
         durableQueues = Suppliers.memoize(
                 () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
-        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() -> new TemporaryQueues(
-                context.nodeId(), context.peers(system), context.metadata(), () -> durableQueues.get().open()));
-        Supplier<Queues> allQueues = Suppliers.memoize(() -> temporaryQueues.get().open());
+        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() ->
+                new TemporaryQueues(context.nodeId(), context.peers(system), context.metadata(), () -> durableQueues
+                        .get()
+                        .open()));
+        Supplier<Queues> allQueues =
+                Suppliers.memoize(() -> temporaryQueues.get().open());
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
@@ -151,7 +156,11 @@ public final class NodeServices {
         health = new HealthService(all.stream().map(Service::name).collect(Collectors.toSet()));
         all.add(new Service<>(Health.name, Health.class, health));
         all.add(new Service<>(
-                Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system), in -> temporaryQueues.get().serve(in))));
+                Peers.name,
+                Peers.class,
+                new PeersService(produce, settings.produce(), NodeMemory.of(system), in -> temporaryQueues
+                        .get()
+                        .serve(in))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
         GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
@@ -233,6 +242,7 @@ public final class NodeServices {
                 creation,
                 fetch,
                 produce::produceNumbered,
+                BackupHolds.of(system)::allowCompaction,
                 NodeMemory.of(system),
                 system.executionContext(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
@@ -279,7 +289,9 @@ public final class NodeServices {
                         context.groups(),
                         context.shareOffsets(),
                         context.transactions(),
-                        topic -> configs.of(topic).cleanupPolicy().compacts()));
+                        context.queues(),
+                        topic -> configs.of(topic).cleanupPolicy().compacts()
+                                || topic.config().containsKey(QueueConfig.KEY)));
     }
 
     private static Balance balance(DoorContext context) {
@@ -364,18 +376,20 @@ public final class NodeServices {
                 MonitorClient::create,
                 channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
         TopicConfigs configs = new TopicConfigs(context.settings());
-        return new MonitorService(new MonitorContext(
-                context.nodeId(),
-                context.version(),
-                context.partitions(),
-                context.metadata(),
-                topic -> configs.of(topic).minInsyncReplicas(),
-                new FolderCalls(context.forCluster())::disks,
-                () -> context.groups().listHere(),
-                groups::describe,
-                peers::of,
-                system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
-                MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))), () -> queues.get().report());
+        return new MonitorService(
+                new MonitorContext(
+                        context.nodeId(),
+                        context.version(),
+                        context.partitions(),
+                        context.metadata(),
+                        topic -> configs.of(topic).minInsyncReplicas(),
+                        new FolderCalls(context.forCluster())::disks,
+                        () -> context.groups().listHere(),
+                        groups::describe,
+                        peers::of,
+                        system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
+                        MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))),
+                () -> queues.get().report());
     }
 
     private static Query queries(ActorSystem<?> system, DoorContext context) {

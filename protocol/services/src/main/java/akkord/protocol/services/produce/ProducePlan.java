@@ -35,7 +35,8 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
      * @param router chooses the partition of each record, unless the request names one
      * @throws RefusedException a record is too large for the topic
      */
-    static ProducePlan of(ProduceRequest request, ToIntFunction<NewRecord> router, TopicSettings settings, long nowMillis) {
+    static ProducePlan of(
+            ProduceRequest request, ToIntFunction<NewRecord> router, TopicSettings settings, long nowMillis) {
         int[] partitionOf = new int[request.getRecordsCount()];
         long[] timestamps = new long[partitionOf.length];
         BatchCompression codec = codec(request, settings);

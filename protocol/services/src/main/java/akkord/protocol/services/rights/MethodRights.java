@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.AbortTransactionRequest;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BeginTransactionRequest;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -24,20 +25,19 @@ import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
-import akkord.protocol.grpc.v1.BrowseQueueRequest;
-import akkord.protocol.grpc.v1.DescribeQueueRequest;
-import akkord.protocol.grpc.v1.MeasureQueuesRequest;
-import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
 import akkord.protocol.services.rights.MethodRow.Audience;
@@ -152,6 +152,7 @@ public final class MethodRights {
             row("Backups/ListLogEnds").needsOnCluster(ALTER),
             row("Backups/ReadBatches").needsOnCluster(ALTER),
             row("Backups/RestoreGroup").needsOnCluster(ALTER),
+            row("Backups/RestoreQueue").needsOnCluster(ALTER),
             row("Backups/RestoreSettings").needsOnCluster(ALTER),
             // metrics
             row("Monitor/Scrape").checks(MonitorRights::scrape),

@@ -1,6 +1,5 @@
 package akkord.protocol.services.rights;
 
-import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.grpc.v1.AcknowledgedRange;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -8,6 +7,7 @@ import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;

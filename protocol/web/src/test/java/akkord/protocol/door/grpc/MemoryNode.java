@@ -37,6 +37,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
+import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.services.access.DoorSecurity;
@@ -111,6 +112,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                 this,
                 groups,
                 new NoShares(),
+                KeeperAccess.NONE,
                 transactions,
                 this,
                 settings,

@@ -380,7 +380,9 @@ class TransactionCallsTest extends DoorCalls {
                 ProduceRequest.newBuilder().setTopic("rerouted").setTransaction(begin("router"));
         for (int i = 0; i < 6; i++) request.addRecords(record("same", "v"));
         ProduceResponse lost = produce(request.build());
-        assertThat(lost.getPositionsList()).extracting(RecordPosition::getPartition).contains(0, 1, 2);
+        assertThat(lost.getPositionsList())
+                .extracting(RecordPosition::getPartition)
+                .contains(0, 1, 2);
         routeAllTo("rerouted", 2);
 
         ProduceResponse retried = produce(request.build());

@@ -1,7 +1,5 @@
 package akkord.protocol.door.kafka.rights;
 
-import java.util.Map;
-import akkord.protocol.queue.QueueConfig;
 import static akkord.protocol.door.kafka.rights.Inspection.TOPIC_DENIED;
 import static akkord.protocol.door.kafka.rights.Inspection.take;
 import static akkord.protocol.door.kafka.rights.Inspection.with;
@@ -10,9 +8,11 @@ import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.door.kafka.rights.Inspection.Denied;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;

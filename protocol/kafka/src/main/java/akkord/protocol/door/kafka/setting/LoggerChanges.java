@@ -42,7 +42,7 @@ final class LoggerChanges {
 
     private static @Nullable String level(ConfigOp op) {
         return switch (op.kind()) {
-            case SET -> level(op.name(), String.valueOf(op.value()));
+            case SET, RESTORE -> level(op.name(), String.valueOf(op.value()));
             case DELETE -> {
                 if (op.name().equals(NodeLoggers.ROOT))
                     throw new RefusedException(

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -21,6 +22,7 @@ import java.util.function.Function;
  *
  * @param fetch reports a partition's error in the response
  * @param produce stores a request once, also across a leader change
+ * @param mayTrim false while a backup needs the messages that were settled since it began
  * @param blocking for reading the log
  */
 public record DurableContext(
@@ -32,6 +34,7 @@ public record DurableContext(
         TopicCreation creation,
         Fetch fetch,
         Function<ProduceRequest, CompletionStage<ProduceResponse>> produce,
+        BooleanSupplier mayTrim,
         MemoryBudget memory,
         Executor executor,
         Executor blocking,

@@ -55,7 +55,8 @@ public final class DurableQueues {
     /** Cancels the remaining consumers, so that others get their messages without waiting for the leases to end. */
     public CompletionStage<?> stop() {
         led.stop();
-        RefusedException stops = new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "this node stops: use another one");
+        RefusedException stops =
+                new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "this node stops: use another one");
         subscriptions.forEach(each -> each.cancel(stops));
         return CompletableFuture.allOf(subscriptions.stream()
                         .map(each -> each.ended().toCompletableFuture())

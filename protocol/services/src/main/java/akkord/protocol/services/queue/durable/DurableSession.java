@@ -119,7 +119,10 @@ final class DurableSession implements Queues {
                     return node.keepers
                             .retrying(queue, () -> node.reader.readForCaller(queue, wanted))
                             .thenCompose(read -> read.messages().isEmpty()
-                                    ? browse(queue, wanted.get(read.covered() - 1).first() + 1, countMax)
+                                    ? browse(
+                                            queue,
+                                            wanted.get(read.covered() - 1).first() + 1,
+                                            countMax)
                                     : CompletableFuture.completedFuture(read.of(wanted)));
                 });
     }
@@ -150,8 +153,9 @@ final class DurableSession implements Queues {
     }
 
     private static void check(Precondition condition, String name, QueueCounts counts) {
-        long inTheWay =
-                condition == Precondition.UNUSED ? counts.consumers() : counts.ready() + counts.held() + counts.delayed();
+        long inTheWay = condition == Precondition.UNUSED
+                ? counts.consumers()
+                : counts.ready() + counts.held() + counts.delayed();
         if (inTheWay > 0)
             throw new RefusedException(
                     ErrorCode.NON_EMPTY_GROUP,

@@ -101,10 +101,9 @@ final class DurableSubscription implements Subscription {
 
     @Override
     public CompletionStage<Optional<QueueDelivery>> pull() {
-        return keepers.catchUp(queue)
-                .thenCompose(end -> call(core::pull))
-                .thenCompose(pulled -> pulled.map(this::readPulled)
-                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+        return keepers.catchUp(queue).thenCompose(end -> call(core::pull)).thenCompose(pulled -> pulled.map(
+                        this::readPulled)
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
     }
 
     @Override
@@ -198,14 +197,15 @@ final class DurableSubscription implements Subscription {
         if (wanted.isEmpty()) return;
         MemoryAccount memory = context.memory().open(Pool.QUEUE_MESSAGES, () -> cancel(MemoryAccount.refusal()));
         delivering = memory;
-        reader.read(queue, wanted, memory).whenComplete((read, failure) -> run(() -> {
-            if (failure == null) deliver(read, memory);
-            else {
-                core.endRead(0, offset -> false, SteadyTime.millis());
-                memory.close();
-                context.after(context.settings().retryPause()).thenRun(() -> run(() -> delivering = null));
-            }
-        }));
+        reader.read(queue, wanted, memory)
+                .whenComplete((read, failure) -> run(() -> {
+                    if (failure == null) deliver(read, memory);
+                    else {
+                        core.endRead(0, offset -> false, SteadyTime.millis());
+                        memory.close();
+                        context.after(context.settings().retryPause()).thenRun(() -> run(() -> delivering = null));
+                    }
+                }));
     }
 
     private void deliver(MessageReader.Read read, MemoryAccount memory) {
@@ -230,7 +230,7 @@ final class DurableSubscription implements Subscription {
                 })
                 .thenCompose(read -> read.messages().isEmpty()
                         ? settle(id, Outcome.ACK).thenCompose(gone -> pull())
-                        : CompletableFuture.completedFuture(read.of(List.of(offer)).stream()
-                                .findFirst()));
+                        : CompletableFuture.completedFuture(
+                                read.of(List.of(offer)).stream().findFirst()));
     }
 }

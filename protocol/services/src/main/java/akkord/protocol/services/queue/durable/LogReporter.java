@@ -115,6 +115,7 @@ final class LogReporter {
         long below = Math.min(start, view.highWatermark());
         long now = SteadyTime.millis();
         if (below <= view.logStartOffset() || now - trimmedMillis < intervalMillis()) return;
+        if (!context.mayTrim().getAsBoolean()) return;
         trimmedMillis = now;
         local.actor().tell(new PartitionCommand.DeleteRecords(below, now + intervalMillis(), deleted -> {}));
     }

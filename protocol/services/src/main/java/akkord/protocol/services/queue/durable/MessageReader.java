@@ -151,7 +151,8 @@ final class MessageReader {
         if (last != null && last.leaderEpoch == leaderEpoch && last.covers(offset))
             return CompletableFuture.completedFuture(last);
         boolean isSequential = (last != null && isNear(last.end - 1, offset))
-                || (index + 1 < wanted.size() && isNear(offset, wanted.get(index + 1).first()));
+                || (index + 1 < wanted.size()
+                        && isNear(offset, wanted.get(index + 1).first()));
         Start start = Start.newBuilder().setOffset(offset).build();
         // the keeper grants only committed messages, so the read need not look up aborted transactions
         FetchRequest.Builder request = request(

@@ -66,7 +66,8 @@ final class QueueCatalog {
         QueueName.refusal(name).ifPresent(QueueCatalog::refuse);
         if (options.kind() != QueueOptions.Kind.DURABLE || options.autoDelete())
             throw new RefusedException(
-                    ErrorCode.INVALID_CONFIG, "a durable queue can be neither exclusive nor deleted with its last consumer");
+                    ErrorCode.INVALID_CONFIG,
+                    "a durable queue can be neither exclusive nor deleted with its last consumer");
         QueueConfig wanted = new QueueConfig(name, options);
         return find(name)
                 .<CompletionStage<StoredQueue>>map(CompletableFuture::completedFuture)
@@ -110,8 +111,7 @@ final class QueueCatalog {
         Map<String, String> config = queue.topicConfig();
         int batchBytesMax = context.settings().messageBytesMax() + BATCH_SLACK_BYTES;
         config.put("max.message.bytes", Integer.toString(batchBytesMax));
-        config.put(
-                "segment.bytes", Integer.toString(Math.max(context.settings().segmentBytes(), batchBytesMax)));
+        config.put("segment.bytes", Integer.toString(Math.max(context.settings().segmentBytes(), batchBytesMax)));
         return context.creation().orExisting(topic, 1, config).thenApply(created -> asQueue(created, queue.name()));
     }
 

@@ -96,15 +96,11 @@ final class QueueWriter {
     private void writeNext(StoredQueue queue) {
         List<Call> batch = takeBatch(queue.id());
         if (batch.isEmpty()) return;
-        room(queue)
-                .thenCompose(room -> write(queue, admit(queue, batch, room)))
-                .whenComplete((written, failure) -> {
-                    Throwable why = failure == null || queue.existsIn(context.metadata().image())
-                            ? failure
-                            : queue.deleted();
-                    for (Call call : batch) call.complete(why == null ? null : GrpcStatuses.cause(why));
-                    context.executor().execute(() -> writeNext(queue));
-                });
+        room(queue).thenCompose(room -> write(queue, admit(queue, batch, room))).whenComplete((written, failure) -> {
+            Throwable why = failure == null || queue.existsIn(context.metadata().image()) ? failure : queue.deleted();
+            for (Call call : batch) call.complete(why == null ? null : GrpcStatuses.cause(why));
+            context.executor().execute(() -> writeNext(queue));
+        });
     }
 
     /** How many more messages the queue accepts. Other nodes may use the same room at the same time. */

@@ -88,9 +88,9 @@ public final class GuardedQueues implements Queues {
     @Override
     public CompletionStage<Void> publish(String name, List<QueueMessage> messages) {
         return checked(() -> guard.require("Publish", WRITE, name), () -> {
-            CompletionStage<Void> allowed = guard.use(QuotaKind.PRODUCER_BYTE_RATE, () -> messages.stream()
-                    .mapToLong(QueueMessage::sizeInBytes)
-                    .sum());
+            CompletionStage<Void> allowed = guard.use(
+                    QuotaKind.PRODUCER_BYTE_RATE,
+                    () -> messages.stream().mapToLong(QueueMessage::sizeInBytes).sum());
             return unguarded.publish(name, messages).thenCompose(written -> allowed);
         });
     }

@@ -49,7 +49,8 @@ final class GuardedSubscription implements DeliveryListener, Subscription {
     public synchronized CompletionStage<?> deliver(Subscription from, List<QueueDelivery> deliveries) {
         inner.complete(from);
         RuntimeException lost = lostRight();
-        if (lost == null && !isOver) return door.deliver(this, deliveries).thenCombine(count(deliveries), (a, b) -> this);
+        if (lost == null && !isOver)
+            return door.deliver(this, deliveries).thenCombine(count(deliveries), (a, b) -> this);
         from.settle(deliveries.stream().map(QueueDelivery::id).toList(), Outcome.RELEASE);
         if (lost != null) cancelled(lost);
         return from.close();
@@ -76,9 +77,8 @@ final class GuardedSubscription implements DeliveryListener, Subscription {
     public CompletionStage<Optional<QueueDelivery>> pull() {
         RuntimeException lost = lostRight();
         if (lost != null) return CompletableFuture.failedFuture(lost);
-        return inner.join()
-                .pull()
-                .thenCompose(pulled -> count(pulled.stream().toList()).thenApply(paused -> pulled));
+        return inner.join().pull().thenCompose(pulled -> count(pulled.stream().toList())
+                .thenApply(paused -> pulled));
     }
 
     @Override
