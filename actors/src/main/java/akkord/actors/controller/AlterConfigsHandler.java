@@ -19,7 +19,6 @@ import akkord.protocol.group.GroupName;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
-import akkord.protocol.queue.QueueConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -115,17 +114,10 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
             refuseIfInvalid(TopicConfigSchema.validate(settings));
-            if (becomesQueue(topic, change))
-                QueueTopics.checkNew(state, name, topic.partitions().size(), settings);
-            else QueueTopics.checkChange(topic, topic.partitions().size(), settings);
+            QueueTopics.check(state, name, topic.partitions().size(), settings);
             RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
-        }
-
-        private static boolean becomesQueue(TopicImage topic, ConfigChange change) {
-            return !topic.config().containsKey(QueueConfig.KEY)
-                    && change.ops().stream().anyMatch(op -> op.kind() == ConfigOp.Kind.RESTORE);
         }
 
         void alterNode(ConfigChange change) {
@@ -163,6 +155,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> present = state.groupConfig().getOrDefault(group, Map.of());
             Map<String, String> settings = groupEdit.apply(present, change);
             refuseIfInvalid(GroupConfigSchema.validate(settings, rules.settings()));
+            if (settings.keySet().stream().anyMatch(name -> name.startsWith("akkord.share.")))
+                refuseIfInvalid(Feature.SHARE_DELAYS.refusalAt(state.featureLevel()));
             if (settings.equals(present)) return;
             int max = rules.limits().groupsWithSettingsMax();
             if (present.isEmpty() && state.groupConfig().size() + newGroups++ >= max)

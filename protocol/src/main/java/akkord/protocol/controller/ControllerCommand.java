@@ -95,9 +95,7 @@ public sealed interface ControllerCommand extends ControllerMessage {
             SET,
             DELETE,
             APPEND,
-            SUBTRACT,
-            /** As SET, and may make a restored topic a queue. No client can name it; it needs {@code Feature.QUEUES}. */
-            RESTORE
+            SUBTRACT
         }
     }
 

@@ -23,6 +23,8 @@ public enum Feature {
     QUEUES(4, "durable queues"),
     ROUTING_RULES(4, "routing rules of topics"),
     TEMPORARY_QUEUES(4, "temporary queues"),
+    SHARE_DELAYS(4, "delayed records and retry pauses in share groups"),
+    RELAYED_READS(4, "reserving memory before records of another node arrive"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 

@@ -128,6 +128,7 @@ public final class Restore {
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
+                // a queue is filled as a plain topic, so that its messages keep their timestamps
                 node.call(
                         Methods.CREATE_TOPIC,
                         creation(topic)
@@ -139,7 +140,7 @@ public final class Restore {
             fill(listener);
             for (BackupGroup group : contents.getGroupsList()) restore(group);
             for (BackupTopic topic : contents.getTopicsList()) if (!BackedUpQueues.isQueue(topic)) configure(topic);
-            for (BackupTopic queue : BackedUpQueues.inStartOrder(contents.getTopicsList())) startQueue(queue);
+            for (BackupTopic queue : BackedUpQueues.inStartOrder(contents.getTopicsList())) configure(queue);
         } catch (IOException | ServerRefusedException failed) {
             if (created.isEmpty()) throw failed;
             // the topics are not deleted here, because a producer may have written to them
@@ -226,12 +227,6 @@ public final class Restore {
                         .toList())
                 .build();
         Retries.of(() -> node.call(Methods.ALTER_CONFIG, own));
-    }
-
-    /** A queue is filled as a plain topic, so that its messages keep their timestamps and none is delivered early. */
-    private void startQueue(BackupTopic queue) throws IOException, InterruptedException {
-        BackupTopic settings = queue.toBuilder().clearPartitions().clearQueue().build();
-        Retries.of(() -> node.call(BackupMethods.RESTORE_QUEUE, settings));
     }
 
     private static String named(Collection<String> topics) {

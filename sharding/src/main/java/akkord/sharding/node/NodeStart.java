@@ -271,7 +271,7 @@ final class NodeStart {
                 actors,
                 broker,
                 effective,
-                new TransactionPlane.Inside(
+                new TransactionPlane.Dependencies(
                         settings.nodeId(), partitions.local(), cache, control.link(), groups.access(), events));
         groups.transactions(transactions.access());
         coordinators.set(transactions.access());
@@ -309,6 +309,7 @@ final class NodeStart {
         rows.addAll(moreDoors);
         Doors doors = new Doors(planes.actors(), context, rows, BESIDE);
         planes.groups().deadLetters(doors.services().thenApply(NodeServices::deadLetters));
+        planes.groups().delayedRecords(doors.services().thenApply(NodeServices::delayedRecords));
         planes.queues().connect(planes.control().link(), doors.services());
         return doors;
     }

@@ -27,7 +27,6 @@ import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
@@ -163,17 +162,6 @@ public final class BackupsService implements Backups {
         String name = in.getName().isEmpty() ? "" : GroupName.checked(in.getName());
         return alter(ConfigChange.ofGroup(name, false, set(in.getConfigMap())))
                 .thenCompose(altered -> groups.restore(in).thenApply(restored -> altered));
-    }
-
-    @Override
-    public CompletionStage<RestoreResponse> restoreQueue(BackupTopic in) {
-        Feature.QUEUES.refusalAt(context.metadata().image().featureLevel()).ifPresent(refusal -> {
-            throw new RefusedException(refusal);
-        });
-        List<ConfigOp> ops = in.getConfigMap().entrySet().stream()
-                .map(entry -> new ConfigOp(entry.getKey(), ConfigOp.Kind.RESTORE, entry.getValue()))
-                .toList();
-        return alter(new ConfigChange(in.getName(), null, true, ops));
     }
 
     @Override

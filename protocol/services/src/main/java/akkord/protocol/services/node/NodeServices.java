@@ -19,8 +19,8 @@ import akkord.protocol.grpc.v1.MonitorClient;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
-import akkord.protocol.grpc.v1.QueryClient;
 import akkord.protocol.grpc.v1.QueueAdmin;
+import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
@@ -51,6 +51,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.consume.ConsumeCall;
 import akkord.protocol.services.consume.ConsumeContext;
 import akkord.protocol.services.consume.ConsumeSettings;
+import akkord.protocol.services.consume.DelayScan;
 import akkord.protocol.services.consume.GroupStarts;
 import akkord.protocol.services.deadletter.DeadLetterContext;
 import akkord.protocol.services.deadletter.DeadLetterCopy;
@@ -77,6 +78,8 @@ import akkord.protocol.services.queue.durable.DurableSettings;
 import akkord.protocol.services.queue.guard.GuardedQueues;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import akkord.protocol.services.queue.temporary.TemporaryQueues;
+import akkord.protocol.services.relay.LeaderReads;
+import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.security.SecurityService;
 import akkord.protocol.services.topic.TopicContext;
@@ -87,6 +90,7 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.DelayedRecords;
 import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,9 +106,6 @@ public final class NodeServices {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
 
-    /** The flow-control window for each partition that another node searches. It is small because there may be many. */
-    private static final int QUERY_WINDOW_BYTES = 64 << 10;
-
     private final ActorSystem<?> system;
     private final DoorSecurity security;
     private final Logins logins;
@@ -113,6 +114,7 @@ public final class NodeServices {
     private final HealthService health;
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
+    private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
@@ -122,8 +124,10 @@ public final class NodeServices {
         ServiceSettings settings = ServiceSettings.from(system.settings().config());
         TopicContext topics = context.forTopics(settings);
         TopicCreation creation = new TopicCreation(system, topics);
+        LeaderReads leaders = new LeaderReads(context.peers(system), context.metadata());
         RemoteFetch fetch =
-                new RemoteFetch(context.peers(system), context.metadata(), context.leaders(), settings.fetch());
+                new RemoteFetch(system, leaders::fetch, context.metadata(), context.leaders(), settings.fetch());
+        Query query = queries(system, context, leaders);
         ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, fetch.forMembers()));
         ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
         GroupsService groups =
@@ -140,7 +144,7 @@ public final class NodeServices {
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
-                new Service<>(Query.name, Query.class, queries(system, context)),
+                new Service<>(Query.name, Query.class, query),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
                 new Service<>(Groups.name, Groups.class, groups),
@@ -161,7 +165,9 @@ public final class NodeServices {
                 new PeersService(produce, settings.produce(), NodeMemory.of(system), in -> temporaryQueues
                         .get()
                         .serve(in))));
+        all.add(new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
+        delayedRecords = new DelayScan(context.metadata(), fetch);
         GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
@@ -221,6 +227,11 @@ public final class NodeServices {
         return deadLetters;
     }
 
+    /** Reads delay headers for the keepers of share groups. Checks no rights. */
+    public DelayedRecords delayedRecords() {
+        return delayedRecords;
+    }
+
     /** Checks no rights. Built at the first call, so that a node without queues loads none of their classes. */
     public DurableQueues durableQueues() {
         return durableQueues.get();
@@ -242,8 +253,8 @@ public final class NodeServices {
                 creation,
                 fetch,
                 produce::produceNumbered,
-                BackupHolds.of(system)::allowCompaction,
                 NodeMemory.of(system),
+                BackupHolds.of(system),
                 system.executionContext(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
                 DurableSettings.from(
@@ -392,14 +403,11 @@ public final class NodeServices {
                 () -> queues.get().report());
     }
 
-    private static Query queries(ActorSystem<?> system, DoorContext context) {
-        PeerClients<QueryClient> peers = new PeerClients<>(
-                context.peers(system), QueryClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE)
-                        .flowControlWindow(QUERY_WINDOW_BYTES));
+    private static Query queries(ActorSystem<?> system, DoorContext context, LeaderReads leaders) {
         return new QueryService(new QueryContext(
                 context.leaders(),
                 context.metadata(),
-                peers::of,
+                leaders::query,
                 RemoteFetch::failure,
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),
                 QuerySettings.from(system.settings().config().getConfig("akkord.grpc"))));

@@ -40,6 +40,7 @@ import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.security.Rights;
 import akkord.protocol.services.rights.MethodRow.Audience;
 import java.util.Arrays;
 import java.util.Map;
@@ -56,6 +57,7 @@ public final class MethodRights {
             row("Producer/ProduceStream").restricts(RequestChecks::produce).counts(PRODUCER_BYTE_RATE),
             row("Peers/Append").openTo(Audience.NODES).counts(PRODUCER_BYTE_RATE),
             // reading
+            row("Relay/Read").openTo(Audience.NODES).counts(CONSUMER_BYTE_RATE),
             row("Fetch/Fetch")
                     .needsEach(READ, TOPIC, FetchRequest::getPartitionsList, PartitionFetch::getTopic)
                     .counts(CONSUMER_BYTE_RATE),
@@ -84,6 +86,8 @@ public final class MethodRights {
                     .mutates((DeleteTopicRequest in, PartitionCounts counts) -> counts.deleted(in.getName())),
             row("Topics/AlterConfig")
                     .needs(ALTER_CONFIGS, TOPIC, AlterTopicConfigRequest::getName)
+                    .checks((Rights rights, AlterTopicConfigRequest in) ->
+                            RequestChecks.deadLetterQueue(rights, in.getSetMap()))
                     .shows(VisibleParts::alteredTopic),
             row("Topics/AddPartitions")
                     .needs(ALTER, TOPIC, AddPartitionsRequest::getName)
@@ -152,7 +156,6 @@ public final class MethodRights {
             row("Backups/ListLogEnds").needsOnCluster(ALTER),
             row("Backups/ReadBatches").needsOnCluster(ALTER),
             row("Backups/RestoreGroup").needsOnCluster(ALTER),
-            row("Backups/RestoreQueue").needsOnCluster(ALTER),
             row("Backups/RestoreSettings").needsOnCluster(ALTER),
             // metrics
             row("Monitor/Scrape").checks(MonitorRights::scrape),

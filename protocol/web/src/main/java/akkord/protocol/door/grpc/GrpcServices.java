@@ -26,6 +26,8 @@ import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryHandlerFactory;
 import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.QueueAdminHandlerFactory;
+import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.RelayHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
@@ -56,8 +58,9 @@ final class GrpcServices {
             new ServiceRow<>(Health.description, Health.class, HealthHandlerFactory::create));
 
     /** Called only by other nodes. */
-    static final ServiceRow<Peers> PEERS =
-            new ServiceRow<>(Peers.description, Peers.class, PeersHandlerFactory::create);
+    static final List<ServiceRow<?>> BETWEEN_NODES = List.of(
+            new ServiceRow<>(Peers.description, Peers.class, PeersHandlerFactory::create),
+            new ServiceRow<>(Relay.description, Relay.class, RelayHandlerFactory::create));
 
     private GrpcServices() {}
 }

@@ -159,6 +159,7 @@ class EveryMethodTest {
                 "Fetch/Fetch",
                 "Fetch/FetchStream",
                 "Query/Query",
+                "Relay/Read",
                 "Consumer/Consume",
                 "QueueAdmin/Create",
                 "QueueAdmin/Measure",

@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -22,7 +22,6 @@ import java.util.function.Function;
  *
  * @param fetch reports a partition's error in the response
  * @param produce stores a request once, also across a leader change
- * @param mayTrim false while a backup needs the messages that were settled since it began
  * @param blocking for reading the log
  */
 public record DurableContext(
@@ -34,8 +33,8 @@ public record DurableContext(
         TopicCreation creation,
         Fetch fetch,
         Function<ProduceRequest, CompletionStage<ProduceResponse>> produce,
-        BooleanSupplier mayTrim,
         MemoryBudget memory,
+        BackupHolds backups,
         Executor executor,
         Executor blocking,
         DurableSettings settings) {
