@@ -60,6 +60,7 @@ class HttpRightsTest {
             "POST /console/api/Cluster/Describe",
             "POST /console/api/Topics/List",
             "POST /console/api/Groups/List",
+            "POST /console/api/QueueAdmin/List",
             "POST /console/api/Transactions/List",
             "POST /console/api/Monitor/MeasureTopics",
             "POST /console/api/Monitor/MeasureGroups");
@@ -70,6 +71,8 @@ class HttpRightsTest {
             "{'partitions':[{'topic':'payroll'}]}",
             "/console/api/Query/Query",
             "{'topics':[{'name':'payroll'}]}",
+            "/console/api/QueueAdmin/Measure",
+            "{'names':['payroll']}",
             "/console/api/Topics/Delete",
             "{'name':'payroll'}",
             "/console/api/Producer/Produce",

@@ -54,6 +54,7 @@ class EveryMethodTest {
     @BeforeAll
     static void open() {
         door = new SecuredDoor("SASL_PLAINTEXT", Map.of(), "");
+        door.running.node.markOtherNodeDown();
         door.user("admin").produce(DoorCalls.one(SECRET, "a million"));
     }
 

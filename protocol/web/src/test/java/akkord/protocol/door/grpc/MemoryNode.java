@@ -265,6 +265,12 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
         tellWatchers();
     }
 
+    /** Node 2 has a made-up address, so a call that asks every serving node must not find it serving. */
+    void markOtherNodeDown() {
+        Map<Integer, NodeImage> nodes = Map.of(1, node(1), 2, node(2).withStatus(NodeStatus.DOWN));
+        image = MetadataImage.of(image.version() + 1, "cluster-1", 1, nodes, image.topics(), Map.of());
+    }
+
     /** Settings of a group, all there are. */
     void configure(String group, Map<String, String> settings) {
         groupConfig.put(group, settings);

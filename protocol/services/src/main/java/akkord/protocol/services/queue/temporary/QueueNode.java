@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class QueueNode implements Nodes {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueNode.class);
+    private static final String STOPS = "the node stops";
 
     /** The threads, clock, metadata and network that a node runs on. */
     interface Environment {
@@ -71,6 +72,10 @@ final class QueueNode implements Nodes {
     private final QueueRoutes routes;
     private final HostLink local;
     private final Map<Integer, Peer> peers = new HashMap<>();
+    /** The streams of other nodes, with the channels for their responses. */
+    private final Map<Session, Channel> served = new HashMap<>();
+
+    private boolean isStopping;
     private boolean isTicking;
     private long ticks;
 
@@ -109,26 +114,29 @@ final class QueueNode implements Nodes {
     /** Serves another node's stream. Returns the channel for its requests. */
     Channel accept(Channel responses) {
         Session session = new Session(responses::send);
+        execute(() -> {
+            if (isStopping) responses.close(STOPS);
+            else served.put(session, responses);
+        });
         return new Channel() {
-            /** Used only on the executor. */
-            private boolean isClosed;
-
             @Override
             public void send(QueueFrame request) {
                 execute(() -> {
-                    if (!isClosed) serve(session, null, request);
+                    if (served.containsKey(session)) serve(session, null, request);
                 });
             }
 
             @Override
             public void close(String cause) {
-                execute(() -> {
-                    isClosed = true;
-                    host.close(session);
-                    responses.close(cause);
-                });
+                execute(() -> QueueNode.this.close(session, cause));
             }
         };
+    }
+
+    /** Ends the streams of other nodes, for which the gRPC port would otherwise wait until its deadline. */
+    void stop() {
+        isStopping = true;
+        for (Session session : List.copyOf(served.keySet())) close(session, STOPS);
     }
 
     @Override
@@ -206,6 +214,13 @@ final class QueueNode implements Nodes {
         opened.complete(peer);
         peers.put(node.id(), peer);
         return peer;
+    }
+
+    private void close(Session session, String cause) {
+        Channel responses = served.remove(session);
+        if (responses == null) return;
+        host.close(session);
+        responses.close(cause);
     }
 
     private static void close(Peer peer, String cause) {

@@ -237,6 +237,9 @@ final class QueueRoutes {
                         .call(request(kind, name).setNode(nodes.self()), null)
                         .whenComplete((response, failure) -> {
                             if (failure == null) asking.answered(node, response);
+                            // a stopping node closes its port before the metadata shows it as down
+                            else if (nodes.status(node) == NodeStatus.LEAVING)
+                                asking.skipUnless(other -> other != node);
                             else asking.failed(node);
                             if (asking.equals(lookup)) advance();
                         });

@@ -1,6 +1,8 @@
 package akkord.protocol.services.queue.temporary;
 
+import akka.Done;
 import akka.NotUsed;
+import akka.actor.CoordinatedShutdown;
 import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.QueueFramesPart;
 import akkord.protocol.memory.NodeMemory;
@@ -30,6 +32,11 @@ public final class TemporaryQueues {
                 TemporarySettings.from(peers.system().settings().config());
         environment = new NodeEnvironment(peers, metadata, Suppliers.memoize(durable::get), settings);
         node = new QueueNode(nodeId, environment, settings, NodeMemory.of(peers.system()));
+        CoordinatedShutdown.get(peers.system())
+                .addTask(CoordinatedShutdown.PhaseServiceUnbind(), "temporary queues", () -> {
+                    node.execute(node::stop);
+                    return CompletableFuture.completedFuture(Done.getInstance());
+                });
     }
 
     /** One connection's access to the queues of all kinds, without any check of rights. */

@@ -78,6 +78,13 @@ final class SimulatedNodes {
             }
     }
 
+    void beginStop(int id) {
+        setStatus(id, NodeStatus.LEAVING);
+        QueueNode node = nodes.get(id);
+        node.execute(node::stop);
+        settle();
+    }
+
     void freeze(int id) {
         frozen.add(id);
     }

@@ -171,6 +171,16 @@ class TemporaryNamesTest extends QueueCalls {
     }
 
     @Test
+    void aStoppingNodeCancelsRemoteConsumersAndHoldsUpNoDeclaration() {
+        Queues client = declared(temporary());
+        Inbox inbox = consume(client, 1);
+        nodes.beginStop(1);
+
+        assertThat(inbox.cancelled.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+        nodes.await(nodes.connect(3).declare("new", temporary().build()));
+    }
+
+    @Test
     void requestsForAFrozenNodeTimeOut() {
         Queues client = declared(temporary());
         publish(client, "a");
