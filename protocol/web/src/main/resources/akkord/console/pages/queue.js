@@ -17,7 +17,7 @@ const PAGE_MESSAGES = 50;
 export function Queue({ name }) {
   const { data, error } = usePoll('QueueAdmin/Describe', { name }, EVERY_MS);
   const rates = useRates(data, (response) => [response.queue]).get(name);
-  const lengths = useHistory(data, ({ queue: { statistics: now } }) => ({ ready: +now.ready, held: +now.held, delayed: +now.delayed }));
+  const lengths = useHistory(data, ({ queue: { statistics: now } }) => ({ ready: +now.ready, held: +now.held }));
   const traffic = useHistory(rates, (latest) => latest);
   if (!data) return html`<${Heading} title=${name} within="Queues" /><${Problem} error=${error} />`;
 
@@ -38,8 +38,7 @@ export function Queue({ name }) {
       ['Ready', count(statistics.ready), 'wait for a consumer'],
       ['Held', count(statistics.held), 'delivered, not acknowledged'],
       ['Delayed', count(statistics.delayed), 'wait for their time'],
-      ['Consumers', count(statistics.consumers), `${rate(rates?.acknowledged)} acknowledged`],
-      ['Dead', count(statistics.deadTotal), `of ${count(statistics.publishedTotal)} published`],
+      ['Consumers', count(statistics.consumers), `${count(statistics.acknowledgedTotal)} acknowledged, ${count(statistics.deadTotal)} dead`],
     ]} />
     <div class="columns">
       <${Chart} title="Length" points=${lengths} lines=${{ Ready: 'ready', Held: 'held' }} format=${compact} />
