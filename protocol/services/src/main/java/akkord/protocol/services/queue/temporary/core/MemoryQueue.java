@@ -34,7 +34,7 @@ public final class MemoryQueue<C> {
     /** The objects and index entries of a message, and of each of its headers. */
     private static final long MESSAGE_BYTES = 320;
 
-    private static final long HEADER_BYTES = 112;
+    private static final long HEADER_BYTES = 144;
 
     /** What a queue asks its owner to do. */
     public interface Effects<C> {
