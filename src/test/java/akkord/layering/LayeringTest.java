@@ -30,6 +30,7 @@ class LayeringTest {
 
     private static final String[] PURE_CORES = {
         "akkord.protocol.memory.core..",
+        "akkord.protocol.services.fanout.core..",
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
         "akkord.actors.share.core..",
@@ -187,6 +188,7 @@ class LayeringTest {
                         .and(JavaClass.Predicates.resideOutsideOfPackages(
                                 "..services.node",
                                 "..services.client",
+                                "..services.fanout..",
                                 "..services.queue",
                                 "..services.access",
                                 "..services.rights",

@@ -12,6 +12,8 @@ public enum Pool {
     HTTP_CONNECTIONS(Area.HEAP, 10),
     /** Open connections of the Kafka port. */
     KAFKA_CONNECTIONS(Area.HEAP, 8),
+    /** Open connections of the optional protocols, such as STOMP. */
+    DOOR_CONNECTIONS(Area.HEAP, 10),
     /** The fixed cost of open calls and streams. */
     CALLS(Area.HEAP, 6),
     /** Request data that HTTP/2 has received and the call has not read. */
@@ -26,6 +28,8 @@ public enum Pool {
     HTTP_RECORDS(Area.HEAP, 4),
     /** Temporary queues with their messages. Never waits. */
     TEMPORARY_QUEUES(Area.HEAP, 4),
+    /** Records that the shared reader holds for subscribers. Never waits: slow subscribers fall back to the log. */
+    SUBSCRIBERS(Area.HEAP, 3),
     /** The objects of decoded Kafka requests. */
     KAFKA_DECODED(Area.HEAP, 8),
     /** Batches that other nodes have forwarded. Never waits for clients of this node. */
@@ -36,6 +40,8 @@ public enum Pool {
     KAFKA_RECEIVING(Area.DIRECT, 8),
     /** Complete Kafka requests and unsent responses. */
     KAFKA_IN_FLIGHT(Area.DIRECT, 16),
+    /** Frames of the optional protocols that their sockets have not taken yet. */
+    DOOR_UNSENT(Area.DIRECT, 8),
     /** Fetch responses that this node's followers have not written yet. Never waits for clients. */
     REPLICATION(Area.DIRECT, 6);
 

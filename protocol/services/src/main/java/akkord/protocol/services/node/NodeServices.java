@@ -27,6 +27,7 @@ import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.security.Caller;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.services.access.DoorSecurity;
@@ -56,6 +57,7 @@ import akkord.protocol.services.consume.GroupStarts;
 import akkord.protocol.services.deadletter.DeadLetterContext;
 import akkord.protocol.services.deadletter.DeadLetterCopy;
 import akkord.protocol.services.deadletter.DeadLetterSettings;
+import akkord.protocol.services.fanout.SharedReader;
 import akkord.protocol.services.feature.FeaturesService;
 import akkord.protocol.services.fetch.RemoteFetch;
 import akkord.protocol.services.group.GroupsService;
@@ -91,10 +93,13 @@ import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.DelayedRecords;
+import akkord.protocol.websocket.WebSocketEndpoint;
 import com.google.common.base.Suppliers;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -112,8 +117,10 @@ public final class NodeServices {
     private final GuardedServices guarded;
     private final Clients clients;
     private final HealthService health;
+    private final List<WebSocketEndpoint> webSockets = new CopyOnWriteArrayList<>();
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
+    private final Supplier<SharedReader> sharedReader;
     private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
 
@@ -167,6 +174,7 @@ public final class NodeServices {
                         .serve(in))));
         all.add(new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
+        sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
         delayedRecords = new DelayScan(context.metadata(), fetch);
         GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
@@ -200,6 +208,16 @@ public final class NodeServices {
         return clients.of(guarded.of(login));
     }
 
+    /** Has the node's own rights and no quotas. For a door's stored state, and for a door that checks rights itself. */
+    public Client ownClient() {
+        return client(Login.permanent(Caller.node(InetAddress.getLoopbackAddress()), ""));
+    }
+
+    /** Created at the first call. */
+    public SharedReader sharedReader() {
+        return sharedReader.get();
+    }
+
     public Clients clients() {
         return clients;
     }
@@ -211,6 +229,15 @@ public final class NodeServices {
     /** TLS, the authorizer and the quotas, for a door's sockets. */
     public DoorSecurity security() {
         return security;
+    }
+
+    /** Has the HTTP port serve a door's protocol over WebSocket. Call it while the door is prepared, before any door opens. */
+    public void addWebSocket(WebSocketEndpoint endpoint) {
+        webSockets.add(endpoint);
+    }
+
+    public List<WebSocketEndpoint> webSockets() {
+        return List.copyOf(webSockets);
     }
 
     public HealthService health() {
