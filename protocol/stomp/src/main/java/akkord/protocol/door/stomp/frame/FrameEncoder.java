@@ -1,9 +1,10 @@
 package akkord.protocol.door.stomp.frame;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufUtil;
 
 /** Builds one frame of the server. */
 public final class FrameEncoder {
@@ -40,10 +41,10 @@ public final class FrameEncoder {
     }
 
     private ByteBuf encode(ByteBufAllocator memory, ByteString body) {
-        head.append('\n');
-        int headBytes = ByteBufUtil.utf8Bytes(head);
-        ByteBuf frame = memory.buffer(headBytes + body.size() + 1);
-        ByteBufUtil.reserveAndWriteUtf8(frame, head, headBytes);
-        return frame.writeBytes(body.asReadOnlyByteBuffer()).writeByte(0);
+        byte[] bytes = head.append('\n').toString().getBytes(UTF_8);
+        return memory.buffer(bytes.length + body.size() + 1)
+                .writeBytes(bytes)
+                .writeBytes(body.asReadOnlyByteBuffer())
+                .writeByte(0);
     }
 }

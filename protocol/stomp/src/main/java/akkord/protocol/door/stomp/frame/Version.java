@@ -40,7 +40,7 @@ public enum Version {
     String escapeValue(String text) {
         if (this == V1_0) return text.replace("\n", "\\n");
         int first = 0;
-        while (first < text.length() && special.indexOf(text.charAt(first)) < 0) first++;
+        while (first < text.length() && !mayNeedEscape(text.charAt(first))) first++;
         if (first == text.length()) return text;
         StringBuilder escaped = new StringBuilder(text.length() + 8).append(text, 0, first);
         for (int at = first; at < text.length(); at++) {
@@ -49,6 +49,10 @@ public enum Version {
             else escaped.append('\\').append(letters.charAt(index));
         }
         return escaped.toString();
+    }
+
+    private static boolean mayNeedEscape(char next) {
+        return next <= '\r' || next == ':' || next == '\\';
     }
 
     String escapeName(String text) {
