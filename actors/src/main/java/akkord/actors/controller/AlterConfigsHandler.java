@@ -115,6 +115,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
             refuseIfInvalid(TopicConfigSchema.validate(settings));
             QueueTopics.check(state, name, topic.partitions().size(), settings);
+            RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
         }

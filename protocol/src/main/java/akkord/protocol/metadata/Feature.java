@@ -21,6 +21,8 @@ public enum Feature {
 
     PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins"),
     QUEUES(4, "durable queues"),
+    ROUTING_RULES(4, "routing rules of topics"),
+    TEMPORARY_QUEUES(4, "temporary queues"),
     SHARE_DELAYS(4, "delayed records and retry pauses in share groups"),
     RELAYED_READS(4, "reserving memory before records of another node arrive"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),

@@ -14,6 +14,7 @@ import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.queue.QueueConfig;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BackupMethods;
 import akkord.sharding.client.Methods;
@@ -127,14 +128,19 @@ public final class Restore {
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
+                // a queue is filled as a plain topic, so that its messages keep their timestamps
                 node.call(
                         Methods.CREATE_TOPIC,
-                        creation(topic).putAllConfig(WHILE_FILLED).build());
+                        creation(topic)
+                                .removeConfig(QueueConfig.KEY)
+                                .putAllConfig(WHILE_FILLED)
+                                .build());
                 created.add(topic.getName());
             }
             fill(listener);
             for (BackupGroup group : contents.getGroupsList()) restore(group);
-            for (BackupTopic topic : contents.getTopicsList()) configure(topic);
+            for (BackupTopic topic : contents.getTopicsList()) if (!BackedUpQueues.isQueue(topic)) configure(topic);
+            for (BackupTopic queue : BackedUpQueues.inStartOrder(contents.getTopicsList())) configure(queue);
         } catch (IOException | ServerRefusedException failed) {
             if (created.isEmpty()) throw failed;
             // the topics are not deleted here, because a producer may have written to them

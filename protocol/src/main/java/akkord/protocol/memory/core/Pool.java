@@ -28,6 +28,8 @@ public enum Pool {
     HTTP_RECORDS(Area.HEAP, 4),
     /** Records that the shared reader holds for subscribers. Never waits: slow subscribers fall back to the log. */
     SUBSCRIBERS(Area.HEAP, 3),
+    /** Temporary queues with their messages. Never waits. */
+    TEMPORARY_QUEUES(Area.HEAP, 4),
     /** The objects of decoded Kafka requests. */
     KAFKA_DECODED(Area.HEAP, 8),
     /** Batches that other nodes have forwarded. Never waits for clients of this node. */

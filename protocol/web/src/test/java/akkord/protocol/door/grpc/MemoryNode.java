@@ -37,6 +37,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
+import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.services.access.DoorSecurity;
@@ -111,6 +112,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                 this,
                 groups,
                 new NoShares(),
+                KeeperAccess.NONE,
                 transactions,
                 this,
                 settings,
@@ -224,7 +226,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
         config.values().removeIf(value -> value == null);
         Optional<Refusal> why = TopicConfigSchema.validate(config);
         if (why.isPresent()) return new TopicResult(change.topic(), null, 0, 0, image.version(), why.get());
-        publish(topic.withConfig(config));
+        publish(topic.withConfig(config, image.version() + 1));
         return done(change.topic(), topic.partitions().size());
     }
 
@@ -261,6 +263,12 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
         image = MetadataImage.of(
                 image.version() + 1, "cluster-1", 1, image.nodes(), topics, Map.of(), Map.copyOf(groupConfig));
         tellWatchers();
+    }
+
+    /** Node 2 has a made-up address, so a call that asks every serving node must not find it serving. */
+    void markOtherNodeDown() {
+        Map<Integer, NodeImage> nodes = Map.of(1, node(1), 2, node(2).withStatus(NodeStatus.DOWN));
+        image = MetadataImage.of(image.version() + 1, "cluster-1", 1, nodes, image.topics(), Map.of());
     }
 
     /** Settings of a group, all there are. */
