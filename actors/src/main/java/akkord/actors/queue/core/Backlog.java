@@ -230,6 +230,11 @@ final class Backlog {
         return new QueueEffect.CopyLetters(oldest.getKey(), spans);
     }
 
+    /** The unfinished messages from {@code from} to {@code below}, exclusive. */
+    OffsetSet unfinished(long from, long below) {
+        return open.between(from, below);
+    }
+
     int mark(long offset) {
         return marks.get(offset);
     }

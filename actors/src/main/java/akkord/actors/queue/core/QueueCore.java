@@ -82,6 +82,7 @@ public final class QueueCore {
         else if (request instanceof KeeperRequest.Count) onCount(to, nowMillis);
         else if (request instanceof KeeperRequest.Purge purge) onPurge(purge.end(), to, nowMillis);
         else if (request instanceof KeeperRequest.Browse browse) onBrowse(browse, to, nowMillis);
+        else if (request instanceof KeeperRequest.ListUnfinished list) onListUnfinished(list.from(), to);
         else if (request instanceof KeeperRequest.Touch) {
             lastUsedMillis = nowMillis;
             out.answer(to, new KeeperReply.Done());
@@ -213,6 +214,12 @@ public final class QueueCore {
             offset = state.backlog().nextReady(offset + 1);
         }
         out.answer(to, new KeeperReply.Listed(offers));
+    }
+
+    private void onListUnfinished(long from, Consumer<KeeperReply> to) {
+        long below = Math.min(state.end(), Math.max(from, state.start()) + KeeperReply.Unfinished.RANGE_MAX);
+        byte[] offsets = state.backlog().unfinished(from, below).toBytes();
+        out.answer(to, new KeeperReply.Unfinished(offsets, below, below == state.end()));
     }
 
     private void onForget(Consumer<KeeperReply> to) {

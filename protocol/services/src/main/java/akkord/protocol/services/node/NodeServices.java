@@ -19,12 +19,14 @@ import akkord.protocol.grpc.v1.MonitorClient;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.security.authentication.AuthenticationException;
@@ -69,10 +71,15 @@ import akkord.protocol.services.produce.ProducerService;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.admin.QueueAdminService;
+import akkord.protocol.services.queue.admin.QueueMetrics;
 import akkord.protocol.services.queue.durable.DurableContext;
 import akkord.protocol.services.queue.durable.DurableQueues;
 import akkord.protocol.services.queue.durable.DurableSettings;
 import akkord.protocol.services.queue.guard.GuardedQueues;
+import akkord.protocol.services.queue.temporary.CombinedQueues;
+import akkord.protocol.services.queue.temporary.TemporaryQueues;
 import akkord.protocol.services.relay.LeaderReads;
 import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
@@ -132,7 +139,15 @@ public final class NodeServices {
         ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
-        monitor = monitor(system, context, groups);
+        durableQueues = Suppliers.memoize(
+                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
+        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() ->
+                new TemporaryQueues(context.nodeId(), context.peers(system), context.metadata(), () -> durableQueues
+                        .get()
+                        .open()));
+        Supplier<Queues> allQueues =
+                Suppliers.memoize(() -> temporaryQueues.get().open());
+        monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
@@ -140,6 +155,7 @@ public final class NodeServices {
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
                 new Service<>(Groups.name, Groups.class, groups),
+                new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(allQueues)),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
                 new Service<>(Consumer.name, Consumer.class, consumer),
                 new Service<>(Security.name, Security.class, security(system, context, settings)),
@@ -151,18 +167,22 @@ public final class NodeServices {
         health = new HealthService(all.stream().map(Service::name).collect(Collectors.toSet()));
         all.add(new Service<>(Health.name, Health.class, health));
         all.add(new Service<>(
-                Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system))));
+                Peers.name,
+                Peers.class,
+                new PeersService(produce, settings.produce(), NodeMemory.of(system), in -> temporaryQueues
+                        .get()
+                        .serve(in))));
         all.add(new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
         delayedRecords = new DelayScan(context.metadata(), fetch);
-        durableQueues = Suppliers.memoize(
-                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
         GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients =
-                new Clients(system, client -> new GuardedQueues(durableQueues().open(), client.login(), guards));
+        clients = new Clients(system, client -> {
+            CombinedQueues unguarded = temporaryQueues.get().open();
+            return new GuardedQueues(unguarded, unguarded::generateName, client.login(), guards);
+        });
     }
 
     /**
@@ -307,7 +327,9 @@ public final class NodeServices {
                         context.groups(),
                         context.shareOffsets(),
                         context.transactions(),
-                        topic -> configs.of(topic).cleanupPolicy().compacts()));
+                        context.queues(),
+                        topic -> configs.of(topic).cleanupPolicy().compacts()
+                                || topic.config().containsKey(QueueConfig.KEY)));
     }
 
     private static Balance balance(DoorContext context) {
@@ -375,24 +397,37 @@ public final class NodeServices {
                 context.groups(), context.shares(), starts, uncommitted, context.metadata(), fetch, settings);
     }
 
-    private static MonitorService monitor(ActorSystem<?> system, DoorContext context, GroupsService groups) {
+    private static Supplier<QueueMetrics> queueMetrics(
+            ActorSystem<?> system, DoorContext context, Supplier<Queues> all, Supplier<TemporaryQueues> temporary) {
+        return Suppliers.memoize(() -> new QueueMetrics(
+                context.nodeId(),
+                context.metadata(),
+                name -> all.get().describe(name),
+                () -> temporary.get().countsHere(),
+                system.settings().config().getConfig("akkord.metrics")));
+    }
+
+    private static MonitorService monitor(
+            ActorSystem<?> system, DoorContext context, GroupsService groups, Supplier<QueueMetrics> queues) {
         PeerClients<MonitorClient> peers = new PeerClients<>(
                 context.peers(system),
                 MonitorClient::create,
                 channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
         TopicConfigs configs = new TopicConfigs(context.settings());
-        return new MonitorService(new MonitorContext(
-                context.nodeId(),
-                context.version(),
-                context.partitions(),
-                context.metadata(),
-                topic -> configs.of(topic).minInsyncReplicas(),
-                new FolderCalls(context.forCluster())::disks,
-                () -> context.groups().listHere(),
-                groups::describe,
-                peers::of,
-                system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
-                MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))));
+        return new MonitorService(
+                new MonitorContext(
+                        context.nodeId(),
+                        context.version(),
+                        context.partitions(),
+                        context.metadata(),
+                        topic -> configs.of(topic).minInsyncReplicas(),
+                        new FolderCalls(context.forCluster())::disks,
+                        () -> context.groups().listHere(),
+                        groups::describe,
+                        peers::of,
+                        system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
+                        MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))),
+                () -> queues.get().report());
     }
 
     private static Query queries(ActorSystem<?> system, DoorContext context, LeaderReads leaders) {

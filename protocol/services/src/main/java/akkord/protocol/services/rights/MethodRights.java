@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.AbortTransactionRequest;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BeginTransactionRequest;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -24,16 +25,20 @@ import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.rights.MethodRow.Audience;
@@ -99,6 +104,17 @@ public final class MethodRights {
                     .needs(READ, GROUP, SetGroupOffsetsRequest::getName)
                     .needsEach(READ, TOPIC, SetGroupOffsetsRequest::getOffsetsList, NewGroupOffset::getTopic),
             row("Groups/Delete").needs(DELETE, GROUP, DeleteGroupRequest::getName),
+            // work queues
+            row("QueueAdmin/Create").checks(QueueRights::create).mutates(QueueRights::createdPartitions),
+            row("QueueAdmin/List").shows(QueueRights::listed),
+            row("QueueAdmin/Measure").needsEach(DESCRIBE, TOPIC, MeasureQueuesRequest::getNamesList, QueueName::topic),
+            row("QueueAdmin/Describe").needs(DESCRIBE, TOPIC, queue(DescribeQueueRequest::getName)),
+            row("QueueAdmin/Browse")
+                    .needs(READ, TOPIC, queue(BrowseQueueRequest::getName))
+                    .counts(CONSUMER_BYTE_RATE),
+            row("QueueAdmin/Purge").needs(READ, TOPIC, queue(PurgeQueueRequest::getName)),
+            row("QueueAdmin/Delete").checks(QueueRights::delete).mutates(QueueRights::deletedPartitions),
+            row("Peers/TemporaryQueues").openTo(Audience.NODES),
             // transactions
             row("Transactions/Begin").needs(WRITE, TRANSACTIONAL_ID, BeginTransactionRequest::getTransactionalId),
             row("Transactions/CommitOffsets")
@@ -170,6 +186,10 @@ public final class MethodRights {
 
     private static MethodRow row(String method) {
         return MethodRow.of("akkord.v1." + method);
+    }
+
+    private static <Q> Function<Q, String> queue(Function<Q, String> name) {
+        return request -> QueueName.topic(name.apply(request));
     }
 
     private static <Q> Function<Q, String> idOf(Function<Q, akkord.protocol.grpc.v1.Transaction> transaction) {

@@ -47,13 +47,14 @@ class EveryMethodTest {
     private static final String SECRET = "salaries";
     /** They answer every user, without what it may not see, as Kafka's lists do. */
     private static final Set<String> LISTS =
-            Set.of("Topics/List", "Groups/List", "Transactions/List", "Cluster/Describe");
+            Set.of("Topics/List", "Groups/List", "QueueAdmin/List", "Transactions/List", "Cluster/Describe");
 
     private static SecuredDoor door;
 
     @BeforeAll
     static void open() {
         door = new SecuredDoor("SASL_PLAINTEXT", Map.of(), "");
+        door.running.node.markOtherNodeDown();
         door.user("admin").produce(DoorCalls.one(SECRET, "a million"));
     }
 
@@ -161,6 +162,9 @@ class EveryMethodTest {
                 "Query/Query",
                 "Relay/Read",
                 "Consumer/Consume",
+                "QueueAdmin/Create",
+                "QueueAdmin/Measure",
+                "QueueAdmin/Describe",
                 "Transactions/ListOpen",
                 "Monitor/MeasurePositions");
         Rights rights = allBut(resource -> resource.name().equals(SECRET) || resource.equals(Resource.CLUSTER));
