@@ -33,6 +33,7 @@ class LayeringTest {
         "akkord.protocol.services.fanout.core..",
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
+        "akkord.actors.schema.core..",
         "akkord.actors.share.core..",
         "akkord.actors.queue.core..",
         "akkord.protocol.queue.consumer..",
@@ -275,12 +276,14 @@ class LayeringTest {
                 .check(OURS);
     }
 
-    /** {@code Subscribers} of the controller says why. This one watches what it has spawned. */
+    /** {@code Subscribers} of the controller says why. These two watch what they have spawned. */
     @Test
     void nobodyWatchesAnActorOfAnotherNode() {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("akkord.sharding.controller.ControllerHost")
+                .and()
+                .doNotHaveFullyQualifiedName("akkord.sharding.schema.RegistryHost")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "an actor watches another",

@@ -8,6 +8,7 @@ import akkord.sharding.cli.group.GroupCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
 import akkord.sharding.cli.queue.QueueCommand;
+import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.security.AclCommand;
 import akkord.sharding.cli.security.QuotaCommand;
 import akkord.sharding.cli.security.UserCommand;
@@ -43,6 +44,7 @@ public final class AkkordCommand implements Runnable {
             GroupCommand.class,
             QueueCommand.class,
             TransactionCommand.class,
+            SchemaCommand.class,
             ClusterCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

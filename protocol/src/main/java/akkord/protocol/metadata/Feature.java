@@ -24,6 +24,7 @@ public enum Feature {
     ROUTING_RULES(4, "routing rules of topics"),
     TEMPORARY_QUEUES(4, "temporary queues"),
     SHARE_DELAYS(4, "delayed records and retry pauses in share groups"),
+    SCHEMA_REGISTRY(4, "the schema registry, and ACLs of subjects"),
     RELAYED_READS(4, "reserving memory before records of another node arrive"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");

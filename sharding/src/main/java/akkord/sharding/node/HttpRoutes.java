@@ -14,6 +14,7 @@ import akkord.protocol.door.http.consumer.ConsumerRoutes;
 import akkord.protocol.door.http.follow.FollowRoutes;
 import akkord.protocol.door.http.produce.ProduceRoutes;
 import akkord.protocol.door.http.produce.RecordBodies;
+import akkord.protocol.door.http.registry.RegistryRoutes;
 import akkord.protocol.door.http.topic.TopicRoutes;
 import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.services.client.HeldRecords;
@@ -65,6 +66,7 @@ final class HttpRoutes {
         List<Route> routes = new ArrayList<>(HealthRoutes.ofReplication(
                 context, node.catchUp(), () -> stopRisks.apply(node.settings().nodeId())));
         routes.addAll(TopicRoutes.all());
+        routes.addAll(new RegistryRoutes(context.system()).all());
         routes.addAll(new ProduceRoutes(bodies).all());
         routes.addAll(new FollowRoutes(bodies).all());
         routes.addAll(new WebSocketRoutes(context).all(services.webSockets()));

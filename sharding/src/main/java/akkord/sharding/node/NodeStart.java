@@ -43,6 +43,7 @@ import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.metadata.ServingCheck;
 import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.schema.RegistryLink;
 import akkord.sharding.settings.LibraryDefaults;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
@@ -175,6 +176,7 @@ final class NodeStart {
             ControlPlane control,
             GroupPlane groups,
             QueuePlane queues,
+            RegistryLink schemas,
             TransactionPlane transactions) {}
 
     private Node start() {
@@ -290,6 +292,8 @@ final class NodeStart {
                 control,
                 groups,
                 queues,
+                new RegistryLink(
+                        actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
                 transactions);
     }
 
@@ -342,6 +346,7 @@ final class NodeStart {
                 planes.logs(),
                 Version.TEXT,
                 BalancerHost.start(planes.actors(), balance),
+                planes.schemas(),
                 new DoorSecurity(checked.security().grpc(), AclAuthorizer.of(broker, cache), quotas),
                 () -> control.quorum().latest().voters());
     }
@@ -393,6 +398,7 @@ final class NodeStart {
         List<Reporter> reporters = new ArrayList<>();
         for (Door.Open door : doors) reporters.addAll(door.metrics());
         reporters.add(planes.events().metrics());
+        reporters.add(planes.schemas());
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));
         reporters.add(new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, checked.cache()));

@@ -21,6 +21,7 @@ import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
@@ -80,6 +81,8 @@ import akkord.protocol.services.queue.durable.DurableSettings;
 import akkord.protocol.services.queue.guard.GuardedQueues;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import akkord.protocol.services.queue.temporary.TemporaryQueues;
+import akkord.protocol.services.registry.RegistryContext;
+import akkord.protocol.services.registry.SchemasService;
 import akkord.protocol.services.relay.LeaderReads;
 import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
@@ -154,6 +157,7 @@ public final class NodeServices {
                 new Service<>(Query.name, Query.class, query),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
+                new Service<>(Schemas.name, Schemas.class, schemas(system, context)),
                 new Service<>(Groups.name, Groups.class, groups),
                 new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(allQueues)),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
@@ -312,6 +316,13 @@ public final class NodeServices {
         return new ClusterService(
                 context.forCluster(),
                 new NodeConfigCalls(context.forCluster(), context.settings().file(), peers::of));
+    }
+
+    private static Schemas schemas(ActorSystem<?> system, DoorContext context) {
+        return new SchemasService(RegistryContext.of(
+                context.schemas(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.schema-registry-dispatcher")),
+                system.settings().config()));
     }
 
     private static Backups backups(ActorSystem<?> system, DoorContext context) {

@@ -10,6 +10,7 @@ import static akkord.protocol.security.Operation.WRITE;
 import static akkord.protocol.security.QuotaKind.CONSUMER_BYTE_RATE;
 import static akkord.protocol.security.QuotaKind.PRODUCER_BYTE_RATE;
 import static akkord.protocol.security.ResourceType.GROUP;
+import static akkord.protocol.security.ResourceType.SUBJECT;
 import static akkord.protocol.security.ResourceType.TOPIC;
 import static akkord.protocol.security.ResourceType.TRANSACTIONAL_ID;
 
@@ -23,14 +24,17 @@ import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.MeasureQueuesRequest;
+import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Position;
@@ -131,6 +135,20 @@ public final class MethodRights {
                     .needs(READ, TOPIC, ListOpenTransactionsRequest::getTopic)
                     .shows(VisibleParts::openTransactions),
             row("Transactions/ForceAbort").checks(RequestChecks::forceAbort),
+            // schemas
+            row("Schemas/Register").checks(SchemaRights::register),
+            row("Schemas/Find").checks(SchemaRights::find),
+            row("Schemas/Check").checks(SchemaRights::check),
+            row("Schemas/Get").restricts(SchemaRights::get).shows(SchemaRights::schema),
+            row("Schemas/GetVersion").needs(READ, SUBJECT, GetSchemaVersionRequest::getSubject),
+            row("Schemas/ListSubjects").shows(SchemaRights::subjects),
+            row("Schemas/ListVersions").checks(SchemaRights::listVersions).shows(SchemaRights::versions),
+            row("Schemas/ListReferrers").needs(DESCRIBE, SUBJECT, ListSchemaReferrersRequest::getSubject),
+            row("Schemas/Delete").needs(DELETE, SUBJECT, DeleteSchemaRequest::getSubject),
+            row("Schemas/GetSettings").checks(SchemaRights::getSettings),
+            row("Schemas/UpdateSettings").checks(SchemaRights::updateSettings),
+            row("Schemas/Export").needsOnCluster(ALTER),
+            row("Schemas/ImportSchemas").needsOnCluster(ALTER),
             // the cluster
             row("Cluster/Describe").shows(VisibleParts::cluster),
             row("Cluster/Watch").needsOnCluster(DESCRIBE).shows(VisibleEvents::event),

@@ -24,12 +24,14 @@ import akkord.protocol.grpc.v1.SetUserResponse;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.ScramCredential;
 import akkord.protocol.security.ScramMechanism;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
 import akkord.protocol.security.admin.SecurityAdmin;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
@@ -98,7 +100,9 @@ public final class SecurityService implements Security {
 
     @Override
     public CompletionStage<ListAclsResponse> listAcls(ListAclsRequest in) {
-        List<Acl> found = admin.describeAcls(SecurityMessages.filter(in));
+        AclFilter filter = SecurityMessages.filter(in);
+        List<Acl> found = new ArrayList<>(admin.describeAcls(filter));
+        if (filter.type() == null) found.addAll(admin.describeAcls(filter.withType(ResourceType.SUBJECT)));
         return CompletableFuture.completedFuture(ListAclsResponse.newBuilder()
                 .addAllRules(SecurityMessages.rules(found.stream()))
                 .build());

@@ -28,6 +28,8 @@ import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.QueueAdminHandlerFactory;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.RelayHandlerFactory;
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.grpc.v1.SchemasHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
@@ -46,6 +48,7 @@ final class GrpcServices {
             new ServiceRow<>(Query.description, Query.class, QueryHandlerFactory::create),
             new ServiceRow<>(Topics.description, Topics.class, TopicsHandlerFactory::create),
             new ServiceRow<>(Monitor.description, Monitor.class, MonitorHandlerFactory::create),
+            new ServiceRow<>(Schemas.description, Schemas.class, SchemasHandlerFactory::create),
             new ServiceRow<>(Groups.description, Groups.class, GroupsHandlerFactory::create),
             new ServiceRow<>(QueueAdmin.description, QueueAdmin.class, QueueAdminHandlerFactory::create),
             new ServiceRow<>(Transactions.description, Transactions.class, TransactionsHandlerFactory::create),
