@@ -40,7 +40,7 @@ class HttpBadInputTest {
             json                     | {'records':[{'value':1},{'vaule':2}]}      | 422 | /records/1/vaule
             json                     | {'records':[{'partition':4294967296}]}     | 422 | a whole number
             vnd.kafka.binary.v2+json | {'records':[{'value':'no base64!'}]}       | 422 | base64
-            vnd.kafka.avro.v2+json   | {'records':[{'value':1}]}                  | 415 | binary, json
+            vnd.kafka.thrift.v2+json | {'records':[{'value':1}]}                  | 415 | binary, json
             x-www-form-urlencoded    | {'records':[{'value':1}]}                  | 415 | Content-Type
             cloudevents+json         | {'specversion':'1.0','id':'1','type':'t'}  | 422 | source
             """)

@@ -217,7 +217,7 @@ class HttpConsumersTest {
 
     @Test
     void whatCannotBeDoneIsRefusedWithTheRestProxysCodes() {
-        http.post("/consumers/wrong", "{'format':'avro'}").refused(42204, "binary, json");
+        http.post("/consumers/wrong", "{'format':'thrift'}").refused(42204, "binary, json");
         http.post("/consumers/wrong", "{'auto.comit.enable':false}").refused(42204, "auto.comit.enable");
         http.get("/consumers/wrong/instances/nobody/records").refused(40403, "nobody");
         try (RestConsumer consumer = RestConsumer.of(http, "wrong", "'name':'a/b é'")) {

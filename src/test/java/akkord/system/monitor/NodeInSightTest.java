@@ -108,6 +108,7 @@ class NodeInSightTest {
             // The console has aborted the transaction and fenced this producer.
             producer.close(Duration.ZERO);
         }
+        Browser.runs("decoded.test.js", node, Map.of());
     }
 
     @Test

@@ -2,6 +2,7 @@ package akkord.actors.controller;
 
 import static akkord.actors.controller.Outcomes.refuse;
 
+import akkord.protocol.config.SchemaValidation;
 import akkord.actors.controller.ControllerEvent.ConfigsChanged;
 import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.config.BrokerBalanceKeys;
@@ -113,6 +114,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (topic == null) throw refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic " + name);
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
+            if (SchemaValidation.isNamedIn(settings))
+                refuseIfInvalid(Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()));
             refuseIfInvalid(TopicConfigSchema.validate(settings));
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;

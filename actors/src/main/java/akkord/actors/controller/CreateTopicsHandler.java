@@ -2,6 +2,8 @@ package akkord.actors.controller;
 
 import static akkord.actors.controller.Outcomes.refuse;
 
+import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.metadata.Feature;
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
@@ -70,6 +72,10 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
         }
 
         TopicImage create(NewTopic topic) {
+            if (SchemaValidation.isNamedIn(topic.config()))
+                Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()).ifPresent(refusal -> {
+                    throw new RefusedException(refusal);
+                });
             checkName(topic);
             TopicConfigSchema.validate(topic.config()).ifPresent(refusal -> {
                 throw new RefusedException(refusal);

@@ -93,6 +93,11 @@ public final class BatchReader {
         return true;
     }
 
+    /** Whether bytes follow the current record, though its batch counts no more records. Some clients read them as records. */
+    public boolean hasUncountedRecords() {
+        return recordsLeft == 0 && !parser.isAtLastBytes();
+    }
+
     public long offset() {
         return baseOffset + parser.offsetDelta();
     }

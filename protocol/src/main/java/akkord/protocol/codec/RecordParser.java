@@ -39,6 +39,10 @@ final class RecordParser {
         offsetDelta = (int) varint();
     }
 
+    boolean isAtLastBytes() {
+        return recordEnd == end;
+    }
+
     long timestampDelta() {
         return timestampDelta;
     }

@@ -1,5 +1,7 @@
 package akkord.protocol.config;
 
+import java.util.Comparator;
+import java.util.stream.Stream;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import java.util.Collection;
@@ -74,7 +76,9 @@ public final class TopicConfigSchema {
 
     private static Map<String, ConfigKey> table() {
         Map<String, ConfigKey> table = new LinkedHashMap<>();
-        TopicConfigKeys.ALL.forEach(key -> table.put(key.name(), key));
+        Stream.concat(TopicConfigKeys.ALL.stream(), SchemaValidation.configKeys().stream())
+                .sorted(Comparator.comparing(ConfigKey::name))
+                .forEach(key -> table.put(key.name(), key));
         return Collections.unmodifiableMap(table);
     }
 }

@@ -21,6 +21,7 @@ public enum Feature {
 
     PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins"),
     SCHEMA_REGISTRY(4, "the schema registry, and ACLs of subjects"),
+    SCHEMA_VALIDATION(4, "topics that check records against schemas"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 

@@ -29,6 +29,7 @@ public final class Conditions {
     private final long untilMillis;
     private final boolean ignoresCase;
     private final boolean includesAborted;
+    private final @Nullable DecodedForms decoded;
 
     /**
      * @param key the exact key; null matches any key, or none
@@ -55,6 +56,24 @@ public final class Conditions {
                 .toList();
         this.sinceMillis = sinceMillis;
         this.untilMillis = untilMillis;
+        this.decoded = null;
+    }
+
+    private Conditions(Conditions same, DecodedForms decoded) {
+        this.key = same.key;
+        this.keyPrefix = same.keyPrefix;
+        this.headers = same.headers;
+        this.ignoresCase = same.ignoresCase;
+        this.includesAborted = same.includesAborted;
+        this.texts = same.texts;
+        this.sinceMillis = same.sinceMillis;
+        this.untilMillis = same.untilMillis;
+        this.decoded = decoded;
+    }
+
+    /** The same conditions, but a text may also occur in the decoded form of the key or the value. */
+    public Conditions alsoIn(DecodedForms forms) {
+        return new Conditions(this, forms);
     }
 
     public long sinceMillis() {
@@ -86,9 +105,11 @@ public final class Conditions {
         ByteString itsKey = batch.key();
         if (!isKeyFit(itsKey)) return null;
         ByteString value = batch.value();
-        if (!areTextsIn(itsKey, value)) return null;
+        boolean hasTexts = areTextsIn(itsKey, value);
+        if (!hasTexts && decoded == null) return null;
         List<RecordHeader> all = batch.headers();
         for (RecordHeader wanted : headers) if (!isIn(all, wanted)) return null;
+        if (!hasTexts && decoded != null && !areTextsInDecoded(decoded, itsKey, value, all)) return null;
         return Hit.copyOf(batch.offset(), timestamp, itsKey, value, all);
     }
 
@@ -103,6 +124,14 @@ public final class Conditions {
         SearchedField inKey = new SearchedField(itsKey, ignoresCase);
         for (SoughtText text : texts) if (!inValue.contains(text) && !inKey.contains(text)) return false;
         return true;
+    }
+
+    private boolean areTextsInDecoded(
+            DecodedForms forms, @Nullable ByteString itsKey, @Nullable ByteString value, List<RecordHeader> all) {
+        ByteString keyJson = itsKey == null ? null : forms.ofKey(itsKey, all);
+        ByteString valueJson = value == null ? null : forms.ofValue(value, all);
+        if (keyJson == null && valueJson == null) return false;
+        return areTextsIn(keyJson == null ? itsKey : keyJson, valueJson == null ? value : valueJson);
     }
 
     private static boolean isIn(List<RecordHeader> all, RecordHeader wanted) {

@@ -1,5 +1,6 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BackupContents;
@@ -129,7 +130,7 @@ public final class Restore {
             for (BackupTopic topic : contents.getTopicsList()) {
                 node.call(
                         Methods.CREATE_TOPIC,
-                        creation(topic).putAllConfig(WHILE_FILLED).build());
+                        whileFilled(topic));
                 created.add(topic.getName());
             }
             fill(listener);
@@ -163,6 +164,13 @@ public final class Restore {
                 RestoreSettingsRequest.newBuilder()
                         .putAllConfig(contents.getConfigMap())
                         .build());
+    }
+
+    /** Without schema validation, which records from before it was set may fail. */
+    private static CreateTopicRequest whileFilled(BackupTopic topic) {
+        CreateTopicRequest.Builder creation = creation(topic).putAllConfig(WHILE_FILLED);
+        SchemaValidation.SETTINGS.forEach(creation::removeConfig);
+        return creation.build();
     }
 
     private static CreateTopicRequest.Builder creation(BackupTopic topic) {

@@ -1,5 +1,6 @@
 package akkord.sharding.node;
 
+import akkord.protocol.partition.BatchValidator;
 import akkord.actors.group.core.consumer.TopicRegex;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
@@ -57,6 +58,7 @@ final class KafkaPort {
                 node.listeners().bound(),
                 context.security().quotas(),
                 NodeMemory.of(node.system()),
+                context.batchValidator(node.system()),
                 node.quorum());
     }
 
@@ -99,6 +101,7 @@ final class KafkaPort {
             List<ListenerAddress> boundListeners,
             QuotaLedger quotas,
             MemoryBudget memory,
+            BatchValidator validator,
             Supplier<JournalQuorum> journal)
             implements KafkaDoorContext {
 

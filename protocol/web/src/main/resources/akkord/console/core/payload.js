@@ -10,13 +10,21 @@ export class Digits {
   }
 }
 
-/** `{kind, bytes, text, json}`; the kind is null, binary, text or json. */
-export function decode(base64) {
+const exact = (key, value, context) => (typeof value === 'number' ? new Digits(context?.source ?? `${value}`) : value);
+
+/**
+ * `{kind, bytes, text, json, schema}`; the kind is null, binary, text or json. `schema` is the DecodedPayload of bytes that name a
+ * schema; if it has JSON, `text` and `json` are that JSON.
+ */
+export function decode(base64, schema) {
+  if (schema) {
+    const stored = { ...decode(base64), schema };
+    return schema.json === undefined ? stored : { ...stored, kind: 'json', text: schema.json, json: JSON.parse(schema.json, exact) };
+  }
   if (base64 == null) return { kind: 'null', bytes: new Uint8Array() };
   const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
   const text = attempt(() => utf8.decode(bytes));
   if (text === undefined || CONTROL.test(text)) return { kind: 'binary', bytes };
-  const exact = (key, value, context) => (typeof value === 'number' ? new Digits(context?.source ?? `${value}`) : value);
   const json = /^\s*[[{]/.test(text) && attempt(() => JSON.parse(text, exact));
   return { kind: json ? 'json' : 'text', bytes, text, json };
 }
@@ -28,7 +36,8 @@ export function integerOf(bytes) {
 }
 
 /** As `decode`. A key of 4 or 8 bytes that is not printable text has the kind number, and its digits in `number`. */
-export function decodeKey(base64) {
+export function decodeKey(base64, schema) {
+  if (schema?.json !== undefined) return decode(base64, schema);
   const key = decode(base64);
   const number = key.kind === 'binary' || /[\x00-\x1f]/.test(key.text ?? '') ? integerOf(key.bytes) : undefined;
   return number === undefined ? key : { kind: 'number', bytes: key.bytes, number };

@@ -2,6 +2,7 @@
 import { call, stream } from './api.js';
 import { index, sum } from './format.js';
 import { ENCODINGS, fromText, headersOf } from './payload.js';
+import { addDecoded } from './schemas.js';
 
 /** What a page holds at most, in characters of base64. */
 const HELD_MAX = 48 << 20;
@@ -10,7 +11,8 @@ const LOOK_RECORDS = 100;
 const LOOK_BYTES = 512 << 10;
 
 const placed = (partition, record) => ({ ...record, partition, id: `${partition}/${record.offset}` });
-const weight = ({ key = '', value = '', headers }) => key.length + value.length + sum(headers, (one) => one.value?.length);
+const weight = ({ key = '', value = '', headers, decoded = {} }) =>
+  key.length + value.length + sum(headers, (one) => one.value?.length) + sum(Object.values(decoded), (part) => part.json?.length);
 const millis = (text) => (text ? new Date(text).getTime() : undefined);
 const isSelective = (filter) => ['text', 'key', 'header', 'since', 'until', 'offset'].some((name) => filter[name]);
 
@@ -27,6 +29,7 @@ function query(topic, filter) {
     contains: filter.text ? [fromText(filter.text)] : [],
     ignoreCase: Boolean(filter.text) && filter.case === 'ignore',
     uncommitted: isUncommitted(filter),
+    decoded: true,
     key: filter.key && !isPrefix ? encodeKey(filter.key) : undefined,
     keyPrefix: isPrefix ? encodeKey(filter.key.slice(0, -1)) : undefined,
     headers: headersOf(filter.header ?? ''),
@@ -40,9 +43,12 @@ function query(topic, filter) {
 /** Gives all that has been found so far, again and again, with how far the search is. */
 export async function* search(topic, filter, limit, signal) {
   let records = [];
+  let undecoded;
   const progress = new Map();
   for await (const answer of stream('Query/Query', { ...query(topic, filter), maxRecords: limit }, signal)) {
-    records = records.concat(answer.records.map((found) => placed(found.partition, found.record)));
+    const fresh = answer.records.map((found) => placed(found.partition, found.record));
+    undecoded ??= await addDecoded(fresh, signal);
+    records = records.concat(fresh);
     for (const part of answer.progress) progress.set(part.partition, part);
     const parts = [...progress.values()];
     const unreadable = sum(parts, (part) => part.unreadableBatches);
@@ -50,7 +56,7 @@ export async function* search(topic, filter, limit, signal) {
       records,
       searched: sum(parts, (part) => +part.bytesRead + +part.bytesSkipped),
       left: sum(parts, (part) => part.bytesLeft),
-      error: parts.find((part) => part.error)?.error ?? (unreadable ? { message: `${unreadable} batches cannot be read.` } : undefined),
+      error: parts.find((part) => part.error)?.error ?? (unreadable ? { message: `${unreadable} batches cannot be read.` } : undecoded),
     };
     if (sum(records, weight) > HELD_MAX) throw new Error('These records are too large to show more. Narrow the search.');
   }
@@ -68,6 +74,7 @@ export class Tail {
   #topic;
   #filter;
   #next = new Map();
+  #undecoded;
 
   constructor(topic, filter) {
     this.#topic = topic;
@@ -87,6 +94,9 @@ export class Tail {
     }
     if (!grown.length) return { records: [], skipped: 0 };
     const news = await (isSelective(this.#filter) ? this.#matching(grown, signal) : this.#newest(grown, signal));
+    // Each refusal is a line in the audit log.
+    if (!this.#undecoded?.isLasting) this.#undecoded = await addDecoded(news.records, signal);
+    news.error ??= this.#undecoded;
     news.records.sort((a, b) => b.timestampMs - a.timestampMs || b.offset - a.offset);
     return news;
   }

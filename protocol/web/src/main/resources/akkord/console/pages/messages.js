@@ -182,14 +182,16 @@ function step(event) {
   event.target.parentElement[neighbour]?.firstElementChild.focus();
 }
 
-function exported({ partition, offset, timestampMs, key, value, headers }) {
+function exported({ partition, offset, timestampMs, key, value, headers, decoded }) {
   const plain = (base64) => (base64 === undefined ? null : (decode(base64).text ?? { base64 }));
   const named = headers.map((header) => ({ name: header.name, value: plain(header.value) }));
-  return { partition, offset: +offset, timestamp: +timestampMs, key: plain(key), value: plain(value), headers: named };
+  const [keyText, valueText] = [decoded?.key?.json ?? plain(key), decoded?.value?.json ?? plain(value)];
+  return { partition, offset: +offset, timestamp: +timestampMs, key: keyText, value: valueText, headers: named };
 }
 
 function Entry({ topic, record, filter, isWaiting, isOpen, onToggle }) {
-  const [key, value] = useMemo(() => [decodeKey(record.key), decode(record.value)], [record.id]);
+  const [key, value] = useMemo(
+    () => [decodeKey(record.key, record.decoded?.key), decode(record.value, record.decoded?.value)], [record.id]);
   const { partition, offset, headers } = record;
   const file = `${topic.name}-${partition}-${offset}`;
   const preview = (payload) => html`<${Preview} payload=${payload} sought=${filter.text} ignoreCase=${filter.case === 'ignore'} />`;

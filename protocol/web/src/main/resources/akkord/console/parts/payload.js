@@ -10,6 +10,8 @@ const BRANCHES = 100;
 const OPEN_DEPTH = 3;
 const VIEWS = { json: ['Tree', 'Text', 'Hex'], text: ['Text', 'Hex'], number: ['Number', 'Hex'], binary: ['Hex'] };
 
+const FORMATS = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
+
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
 const JSON_STRING = /("(?:[^"\\]|\\.)*"?)/;
 
@@ -35,7 +37,7 @@ export const direction = (payload) => (payload.kind === 'text' ? 'auto' : 'ltr')
 
 /** The beginning, in one line, with the `sought` text marked. */
 export function Preview({ payload, sought, ignoreCase }) {
-  if (!payload.bytes.length) return html`<i class="quiet">${payload.kind === 'null' ? 'null' : 'empty'}</i>`;
+  if (!payload.bytes.length && !payload.text) return html`<i class="quiet">${payload.kind === 'null' ? 'null' : 'empty'}</i>`;
   if (payload.kind === 'number') return html`<span class="digits" title="Int${payload.bytes.length * 8}">${payload.number}</span>`;
   if (payload.kind === 'binary') return html`<${Badge}>binary<//> ${hex(payload.bytes.subarray(0, PREVIEW_CHARS / 3))}`;
   const text = payload.text.slice(0, PREVIEW_CHARS);
@@ -49,6 +51,11 @@ function viewsOf({ kind, bytes }) {
   return views && kind !== 'number' && kind !== 'json' && integerOf(bytes) ? [...views, 'Number'] : views;
 }
 
+function kindOf({ kind, schema }) {
+  if (schema?.json === undefined) return kind;
+  return `${[FORMATS[schema.schemaType], schema.typeName].filter(Boolean).join(' ')}, schema ${schema.schemaId}`;
+}
+
 export function Payload({ title, payload, file }) {
   const views = viewsOf(payload);
   const [view, setView] = useState(views?.[0]);
@@ -59,11 +66,12 @@ export function Payload({ title, payload, file }) {
   return html`
     <section class="payload" aria-label=${title}>
       <header class="row">
-        <h3>${title} <small>${payload.kind}, ${bytes(payload.bytes.length)}</small></h3>
+        <h3>${title} <small>${kindOf(payload)}, ${bytes(payload.bytes.length)}</small></h3>
         ${views.map((name) => html`<button class="small" aria-pressed=${name === view} onClick=${() => setView(name)}>${name}</button>`)}
         ${navigator.clipboard && html`<button class="small" onClick=${copy}>Copy</button>`}
         <button class="small" onClick=${() => download(file, payload.bytes)}>Save</button>
       </header>
+      ${payload.schema?.error && html`<p class="quiet">This cannot be decoded with schema ${payload.schema.schemaId}: ${payload.schema.error}</p>`}
       ${view === 'Tree'
         ? html`<div class="code tree"><${Branch} value=${payload.json} depth=${0} /></div>`
         : html`<pre class="code ${view === 'Hex' ? 'hex' : ''}" dir=${view === 'Text' ? direction(payload) : 'ltr'} tabindex="0">${

@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
         name = "consume",
         description = {
             "Print records: by default the value of each and a newline, byte for byte.",
+            "A key or value that names a schema of the registry is printed as JSON, unless --raw is given.",
             "Ends at the end that the topic has when the command begins, unless --follow is given.",
             "Partitions are read side by side; the order within each is kept.",
             "With --group it reads what its group gives it, commits what it has printed, and goes on until interrupted.",
@@ -104,6 +105,9 @@ public final class ConsumeCommand implements Callable<Integer> {
                             + "is no text stands as {\"base64\": ...}.")
     private boolean json;
 
+    @Option(names = "--raw", description = "Do not decode keys and values that name a schema.")
+    private boolean raw;
+
     @Option(
             names = "--null-marker",
             paramLabel = "TEXT",
@@ -163,13 +167,16 @@ public final class ConsumeCommand implements Callable<Integer> {
         }
         boolean shown = !quiet && Terminal.isStandardError() && !Terminal.isStandardOutput();
         ProgressLine progress = new ProgressLine(Invocation.err(spec), shown);
+        RecordDecoder decoder = new RecordDecoder(recordFormat, raw, Invocation.err(spec));
         RecordPrinter printer =
-                new RecordPrinter(System.out, Invocation.err(spec), recordFormat, max, progress, follow);
+                new RecordPrinter(System.out, Invocation.err(spec), recordFormat, decoder, max, progress, follow);
         TopicReader reader = new TopicReader(topic, partitions, start, follow, uncommitted, printer);
         String member = group;
         Servers servers = connection.servers();
-        Servers.Conversation reading =
-                member == null ? reader::read : client -> readAs(member, client, reader, start, printer);
+        Servers.Conversation reading = client -> {
+            decoder.use(client);
+            return member == null ? reader.read(client) : readAs(member, client, reader, start, printer);
+        };
         Servers.Conversation conversation =
                 quiet || uncommitted || queue ? reading : reportingWaitingRecords(reading, printer, progress);
         try (InterruptHook interrupt = InterruptHook.calls(() -> {

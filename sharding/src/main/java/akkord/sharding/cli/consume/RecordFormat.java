@@ -1,5 +1,7 @@
 package akkord.sharding.cli.consume;
 
+import akkord.protocol.grpc.v1.DecodedRecord;
+import akkord.protocol.grpc.v1.DecodedPayload;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import akkord.sharding.cli.Escapes;
@@ -23,11 +25,13 @@ public final class RecordFormat {
 
     @FunctionalInterface
     private interface Part {
-        void print(int partition, FetchedRecord record, int deliveries, OutputStream out) throws IOException;
+        void print(int partition, FetchedRecord record, DecodedRecord decoded, int deliveries, OutputStream out) throws IOException;
     }
 
     private final List<Part> parts = new ArrayList<>();
     private final byte[] absent;
+    private boolean printsKeys;
+    private boolean printsValues;
 
     private RecordFormat(byte[] absent) {
         this.absent = absent;
@@ -53,6 +57,8 @@ public final class RecordFormat {
             }
             format.addLiteral(literal);
             format.parts.add(format.field(text.charAt(i)));
+            format.printsKeys |= text.charAt(i) == 'k';
+            format.printsValues |= text.charAt(i) == 'v';
         }
         format.addLiteral(literal);
         return format;
@@ -61,35 +67,49 @@ public final class RecordFormat {
     /** One JSON object per line; see {@link RecordJson}. */
     public static RecordFormat json(String topic) {
         RecordFormat format = new RecordFormat(new byte[0]);
+        format.printsKeys = true;
+        format.printsValues = true;
         format.parts.add(
-                (partition, record, deliveries, out) -> text(RecordJson.of(topic, partition, record, deliveries), out));
+                (partition, record, decoded, deliveries, out) -> text(RecordJson.of(topic, partition, record, decoded, deliveries), out));
         return format;
     }
 
     /** @param deliveries the record's delivery count; 1 if it is not from a queue */
-    public void print(int partition, FetchedRecord record, int deliveries, OutputStream out) throws IOException {
-        for (Part part : parts) part.print(partition, record, deliveries, out);
+    public void print(int partition, FetchedRecord record, DecodedRecord decoded, int deliveries, OutputStream out) throws IOException {
+        for (Part part : parts) part.print(partition, record, decoded, deliveries, out);
+    }
+
+    boolean printsKeys() {
+        return printsKeys;
+    }
+
+    boolean printsValues() {
+        return printsValues;
+    }
+
+    private static ByteString shown(ByteString stored, DecodedPayload decoded) {
+        return decoded.hasJson() ? decoded.getJsonBytes() : stored;
     }
 
     private void addLiteral(StringBuilder literal) {
         if (literal.isEmpty()) return;
         byte[] bytes = Escapes.bytes(literal.toString());
         literal.setLength(0);
-        parts.add((partition, record, deliveries, out) -> out.write(bytes));
+        parts.add((partition, record, decoded, deliveries, out) -> out.write(bytes));
     }
 
     private Part field(char name) {
         return switch (name) {
-            case 'v' -> (partition, record, deliveries, out) -> bytes(record.hasValue(), record.getValue(), out);
-            case 'k' -> (partition, record, deliveries, out) -> bytes(record.hasKey(), record.getKey(), out);
-            case 'o' -> (partition, record, deliveries, out) -> number(record.getOffset(), out);
-            case 'p' -> (partition, record, deliveries, out) -> number(partition, out);
-            case 'd' -> (partition, record, deliveries, out) -> number(deliveries, out);
-            case 't' -> (partition, record, deliveries, out) -> number(record.getTimestampMs(), out);
+            case 'v' -> (partition, record, decoded, deliveries, out) -> bytes(record.hasValue(), shown(record.getValue(), decoded.getValue()), out);
+            case 'k' -> (partition, record, decoded, deliveries, out) -> bytes(record.hasKey(), shown(record.getKey(), decoded.getKey()), out);
+            case 'o' -> (partition, record, decoded, deliveries, out) -> number(record.getOffset(), out);
+            case 'p' -> (partition, record, decoded, deliveries, out) -> number(partition, out);
+            case 'd' -> (partition, record, decoded, deliveries, out) -> number(deliveries, out);
+            case 't' -> (partition, record, decoded, deliveries, out) -> number(record.getTimestampMs(), out);
             case 'T' ->
-                (partition, record, deliveries, out) ->
+                (partition, record, decoded, deliveries, out) ->
                         text(String.valueOf(Instant.ofEpochMilli(record.getTimestampMs())), out);
-            case 'h' -> (partition, record, deliveries, out) -> headers(record.getHeadersList(), out);
+            case 'h' -> (partition, record, decoded, deliveries, out) -> headers(record.getHeadersList(), out);
             default ->
                 throw new IllegalArgumentException(
                         "'%" + name + "' means nothing; there are %v %k %o %p %d %t %T %h and %%.");

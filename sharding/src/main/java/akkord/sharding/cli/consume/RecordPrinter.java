@@ -33,6 +33,7 @@ final class RecordPrinter {
     private final PrintWriter err;
     private final OutputStream out;
     private final RecordFormat format;
+    private final RecordDecoder decoder;
     private final ProgressLine progress;
     private final boolean follow;
     private final long max;
@@ -47,6 +48,7 @@ final class RecordPrinter {
             PrintStream console,
             PrintWriter err,
             RecordFormat format,
+            RecordDecoder decoder,
             long max,
             ProgressLine progress,
             boolean follow) {
@@ -54,6 +56,7 @@ final class RecordPrinter {
         this.err = err;
         this.out = new BufferedOutputStream(console, BUFFER_BYTES);
         this.format = format;
+        this.decoder = decoder;
         this.max = max;
         this.progress = progress;
         this.follow = follow;
@@ -173,13 +176,15 @@ final class RecordPrinter {
                 unreadable.put(part.getPartition(), part.getError().getMessage());
             else unreadable.remove(part.getPartition());
             noteBacklog(part);
-            for (FetchedRecord record : part.getRecordsList()) {
+            RecordDecoder.Cursor decoded = decoder.over(part.getRecordsList());
+            for (int index = 0; index < part.getRecordsCount(); index++) {
+                FetchedRecord record = part.getRecords(index);
                 if (isMember && unconfirmed.contains(part.getPartition(), record.getOffset())) {
                     printed.put(part.getPartition(), record.getOffset() + 1);
                     continue;
                 }
                 if (isFull()) return false;
-                format.print(part.getPartition(), record, deliveries(counts, part.getPartition(), record), out);
+                format.print(part.getPartition(), record, decoded.at(index), deliveries(counts, part.getPartition(), record), out);
                 long bytes = record.getKey().size() + (long) record.getValue().size();
                 progress.add(1, bytes);
                 printed.put(part.getPartition(), record.getOffset() + 1);

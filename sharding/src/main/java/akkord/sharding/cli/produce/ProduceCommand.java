@@ -55,6 +55,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  echo 'hello, world' | akkord produce greetings",
             "  akkord produce orders --key-separator : --compression zstd orders.txt",
+            "  akkord produce orders --value-schema orders-value orders.jsonl",
             "  akkord produce orders --transactional monday.txt tuesday.txt"
         })
 public final class ProduceCommand implements Callable<Integer> {
@@ -63,6 +64,9 @@ public final class ProduceCommand implements Callable<Integer> {
 
     @Mixin
     private final Connection connection = new Connection();
+
+    @Mixin
+    private final SchemaOptions schemas = new SchemaOptions();
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -156,6 +160,8 @@ public final class ProduceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Invocation.requireAtLeast(spec, "--batch-bytes", batchBytes, 1);
+        String misuse = schemas.misuse(keySeparator != null);
+        if (misuse != null) throw Invocation.misuse(spec, misuse);
         RecordParser parser = parser();
         InputFiles inputs = new InputFiles(files);
         if (transactionalId != null) transactional = true;
@@ -208,7 +214,11 @@ public final class ProduceCommand implements Callable<Integer> {
 
     private void produce(AkkordClient client, ProduceRun run, InputFiles inputs, RecordParser parser)
             throws InterruptedException {
-        produce(run, inputs, parser.withBatchBytesMax(batchBytesMax(client, run)));
+        // The size of a line of JSON says little about its encoded size, which the node checks.
+        RecordParser bounded = schemas.isUsed() ? parser : parser.withBatchBytesMax(batchBytesMax(client, run));
+        RecordEncoder encoder = new RecordEncoder(client, run, schemas, inputs::line);
+        produce(encoder, inputs, bounded);
+        encoder.passOn();
         run.finish();
     }
 
@@ -231,25 +241,25 @@ public final class ProduceCommand implements Callable<Integer> {
         }
     }
 
-    private void produce(ProduceRun run, InputFiles inputs, RecordParser parser) throws InterruptedException {
+    private void produce(RecordEncoder records, InputFiles inputs, RecordParser parser) throws InterruptedException {
         long number = 1;
         for (String name : inputs.names()) {
             try (InputStream in = inputs.open(name, number)) {
-                if (in.available() == 0) run.flush();
+                if (in.available() == 0) records.flush();
                 Consumer<String> remarks = remark -> remark(InputFiles.nameForPeople(name) + " " + remark);
                 LineReader lines = new LineReader(
                         binary ? in : ByteOrderMarks.strip(in, remarks),
                         CHUNK_BYTES,
-                        run::flush,
+                        records::flush,
                         binary ? null : remarks);
                 for (ByteString line = lines.next(); line != null; line = lines.next(), number++) {
                     NewRecord record = parser.parse(line);
-                    if (!run.add(record)) return;
+                    if (!records.add(record)) return;
                 }
             } catch (UnfitLineException unfit) {
-                throw run.endedBy(inputs.line(number) + " " + unfit.getMessage());
+                throw records.endedBy(inputs.line(number) + " " + unfit.getMessage());
             } catch (IOException unreadable) {
-                throw run.endedBy(inputs.line(number) + " cannot be read: " + FailureMessages.sentence(unreadable));
+                throw records.endedBy(inputs.line(number) + " cannot be read: " + FailureMessages.sentence(unreadable));
             }
         }
     }

@@ -1,5 +1,6 @@
 package akkord.sharding.cli.query;
 
+import akkord.sharding.cli.consume.RecordDecoder;
 import akkord.protocol.grpc.v1.FoundRecord;
 import akkord.protocol.grpc.v1.QueryProgress;
 import akkord.protocol.grpc.v1.QueryRequest;
@@ -28,6 +29,7 @@ final class MatchPrinter {
     private final OutputStream out;
     private final PrintWriter err;
     private final Function<String, RecordFormat> formats;
+    private final RecordDecoder decoder;
     private final boolean shown;
     private final Map<String, RecordFormat> byTopic = new HashMap<>();
     private final Map<String, Long> left = new HashMap<>();
@@ -42,11 +44,12 @@ final class MatchPrinter {
      * @param formats the record format by topic
      * @param shown whether to show the progress
      */
-    MatchPrinter(PrintStream console, PrintWriter err, Function<String, RecordFormat> formats, boolean shown) {
+    MatchPrinter(PrintStream console, PrintWriter err, Function<String, RecordFormat> formats, RecordDecoder decoder, boolean shown) {
         this.console = console;
         this.out = new BufferedOutputStream(console, BUFFER_BYTES);
         this.err = err;
         this.formats = formats;
+        this.decoder = decoder;
         this.shown = shown;
     }
 
@@ -73,9 +76,13 @@ final class MatchPrinter {
     private void print(QueryResponse answer) {
         end();
         try {
-            for (FoundRecord found : answer.getRecordsList())
+            RecordDecoder.Cursor decoded = decoder.over(
+                    answer.getRecordsList().stream().map(FoundRecord::getRecord).toList());
+            for (int index = 0; index < answer.getRecordsCount(); index++) {
+                FoundRecord found = answer.getRecords(index);
                 byTopic.computeIfAbsent(found.getTopic(), formats)
-                        .print(found.getPartition(), found.getRecord(), 1, out);
+                        .print(found.getPartition(), found.getRecord(), decoded.at(index), 1, out);
+            }
             out.flush();
         } catch (IOException unexpected) {
             throw new UncheckedIOException(unexpected);

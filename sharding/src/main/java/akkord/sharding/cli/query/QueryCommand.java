@@ -1,5 +1,6 @@
 package akkord.sharding.cli.query;
 
+import akkord.sharding.cli.consume.RecordDecoder;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
@@ -80,7 +81,7 @@ public final class QueryCommand implements Callable<Integer> {
     @Option(
             names = "--contains",
             paramLabel = "TEXT",
-            description = "The key or the value contains this, in JSON also as escapes; may be repeated.")
+            description = "The key or the value contains this, in JSON also as escapes, or decoded by its schema; may be repeated.")
     private final List<String> texts = new ArrayList<>();
 
     @Option(names = "--ignore-case", description = "--contains matches upper and lower case.")
@@ -119,6 +120,9 @@ public final class QueryCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print an object a line, as akkord consume does.")
     private boolean json;
 
+    @Option(names = "--raw", description = "Do not decode keys and values that name a schema, neither to search nor to print them.")
+    private boolean raw;
+
     @Option(
             names = "--null-marker",
             paramLabel = "TEXT",
@@ -144,18 +148,21 @@ public final class QueryCommand implements Callable<Integer> {
             throw Invocation.misuse(spec, "--ignore-case goes with --contains: keys and headers are compared exactly.");
         QueryRequest request;
         MatchPrinter printer;
+        RecordDecoder decoder;
         try {
             request = request(System.currentTimeMillis());
             RecordFormat text = RecordFormat.parse(format, Escapes.bytes(nullMarker));
             boolean shown = !quiet && Terminal.isStandardError();
+            decoder = new RecordDecoder(json ? RecordFormat.json(topics.get(0)) : text, raw, Invocation.err(spec));
             printer = new MatchPrinter(
-                    System.out, Invocation.err(spec), topic -> json ? RecordFormat.json(topic) : text, shown);
+                    System.out, Invocation.err(spec), topic -> json ? RecordFormat.json(topic) : text, decoder, shown);
         } catch (IllegalArgumentException wrong) {
             throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
         }
         try (AkkordClient client = connection.open();
                 AnswerStream<QueryRequest, QueryResponse> answers = client.query(request);
                 InterruptHook interrupt = InterruptHook.calls(answers::close)) {
+            decoder.use(client);
             return printer.printAll(answers) ? 0 : 1;
         } finally {
             printer.end();
@@ -168,6 +175,7 @@ public final class QueryCommand implements Callable<Integer> {
                 .setNewestFirst(newestFirst)
                 .setIgnoreCase(ignoreCase)
                 .setUncommitted(uncommitted)
+                .setDecoded(!raw)
                 .setMaxRecords(max);
         for (String topic : topics)
             request.addTopics(QueriedTopic.newBuilder().setName(topic).addAllPartitions(partitions));

@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka;
 
+import akkord.protocol.door.kafka.produce.ProduceContext;
 import akkord.protocol.door.kafka.cluster.ClusterContext;
 import akkord.protocol.door.kafka.fetch.FetchContext;
 import akkord.protocol.door.kafka.group.GroupContext;
@@ -12,7 +13,8 @@ import akkord.protocol.quota.QuotaLedger;
 
 /** The node's services for the Kafka door. Each request kind sees only its part. */
 public interface KafkaDoorContext
-        extends TransactionContext,
+        extends ProduceContext,
+ TransactionContext,
                 FetchContext,
                 ShareContext,
                 GroupContext,
@@ -28,7 +30,8 @@ public interface KafkaDoorContext
         return QuotaLedger.NONE;
     }
 
-    /** Called once. All doors of the node share the budget. */
+    /** All doors of the node share the budget. */
+    @Override
     default MemoryBudget memory() {
         return MemoryBudget.unlimited();
     }

@@ -48,7 +48,7 @@ public final class RequestTable implements RequestKinds {
         Authorizer authorizer = AclAuthorizer.of(context.settings(), context.metadata());
         SecurityAdmin admin = new SecurityAdmin(context.controller(), context.metadata(), authorizer, topicWaitMax);
         rows = Stream.of(
-                        ProduceRequests.rows(leaders, current),
+                        ProduceRequests.rows(context, leaders, current),
                         TransactionRequests.rows(context, leaders),
                         List.of(followers.row()),
                         FetchRequests.rows(leaders),

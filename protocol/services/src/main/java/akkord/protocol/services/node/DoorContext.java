@@ -1,5 +1,9 @@
 package akkord.protocol.services.node;
 
+import akkord.protocol.partition.BatchValidator;
+import akkord.protocol.services.payload.PayloadContext;
+import akkord.protocol.services.payload.SchemaEnforcer;
+import com.google.common.base.Suppliers;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.balance.BalanceAccess;
 import akkord.protocol.config.BrokerSettings;
@@ -100,6 +104,17 @@ public record DoorContext(
         TopicConfigs configs = new TopicConfigs(settings);
         return node -> StopRisk.of(node, metadata.image(), journalVoters.get(), topic -> configs.of(topic)
                 .minInsyncReplicas());
+    }
+
+    /** For the Kafka door, which does not use the services. */
+    public BatchValidator batchValidator(ActorSystem<?> system) {
+        Supplier<PayloadContext> payloads = payloads(system);
+        return (topic, validation, batch) -> new SchemaEnforcer(payloads.get()).validate(topic, validation, batch);
+    }
+
+    /** Lazy, so that a node without schemas loads none of these classes. */
+    Supplier<PayloadContext> payloads(ActorSystem<?> system) {
+        return Suppliers.memoize(() -> PayloadContext.of(schemas, system));
     }
 
     ShareOffsets shareOffsets() {

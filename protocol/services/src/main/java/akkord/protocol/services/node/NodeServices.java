@@ -1,5 +1,7 @@
 package akkord.protocol.services.node;
 
+import akkord.protocol.grpc.v1.Payloads;
+import akkord.protocol.services.payload.PayloadsService;
 import akkord.protocol.services.registry.RegistryContext;
 import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.services.registry.SchemasService;
@@ -120,6 +122,7 @@ public final class NodeServices {
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
+                new Service<>(Payloads.name, Payloads.class, new PayloadsService(context.payloads(system))),
                 new Service<>(Query.name, Query.class, queries(system, context)),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
@@ -335,6 +338,7 @@ public final class NodeServices {
                 context.metadata(),
                 peers::of,
                 RemoteFetch::failure,
+                context.payloads(system),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),
                 QuerySettings.from(system.settings().config().getConfig("akkord.grpc"))));
     }
@@ -348,6 +352,7 @@ public final class NodeServices {
                 new TopicConfigs(context.settings()),
                 new ProducerIds(context.nodeId(), context.controller()),
                 context.peers(system),
+                context.payloads(system),
                 settings.produce());
     }
 }

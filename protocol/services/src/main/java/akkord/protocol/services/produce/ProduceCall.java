@@ -1,5 +1,8 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.services.payload.PayloadContext;
+import akkord.protocol.services.payload.SchemaEnforcer;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.batch.RecordBatch;
@@ -62,6 +65,7 @@ public final class ProduceCall {
     private final TransactionsSettings transactions;
     private final MetadataCache metadata;
     private final ProducerIds ids;
+    private final Supplier<PayloadContext> payloads;
     private final KeylessTurns turns = new KeylessTurns();
     private final SharedProducer shared = new SharedProducer(this::producer);
 
@@ -79,6 +83,7 @@ public final class ProduceCall {
         this.transactions = TransactionsSettings.from(system.settings().config().getConfig("akkord.grpc.transactions"));
         this.metadata = context.metadata();
         this.ids = context.ids();
+        this.payloads = context.payloads();
     }
 
     /** Fails with a {@link RefusedException} when every part of the request was refused. */
@@ -145,7 +150,7 @@ public final class ProduceCall {
             ProduceRequest request, WritingCall call, Appender appender) {
         try {
             Acks acks = check(request);
-            return topic(request).thenApply(topic -> append(topic, request, acks, call, appender));
+            return topic(request).thenCompose(topic -> validated(topic, request)).thenApply(topic -> append(topic, request, acks, call, appender));
         } catch (RefusedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -161,6 +166,15 @@ public final class ProduceCall {
         if (metadata.image().version() >= version) return topic.get();
         return metadata.await(image -> image.version() >= version, IMAGE_WITHIN)
                 .thenComposeAsync(image -> topic.get(), answering);
+    }
+
+    /** Refuses the whole request before any record has a sequence number. A stream starts its next request only afterwards. */
+    private CompletionStage<TopicImage> validated(TopicImage topic, ProduceRequest request) {
+        SchemaValidation validation = SchemaValidation.of(topic.config());
+        if (validation == null) return CompletableFuture.completedFuture(topic);
+        return new SchemaEnforcer(payloads.get())
+                .require(topic.name(), validation, request.getRecordsList())
+                .thenApplyAsync(valid -> topic, answering);
     }
 
     private static Acks check(ProduceRequest request) {

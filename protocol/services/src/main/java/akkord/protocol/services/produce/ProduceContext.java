@@ -1,5 +1,7 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.services.payload.PayloadContext;
+import java.util.function.Supplier;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.services.access.PeerPorts;
@@ -15,4 +17,5 @@ public record ProduceContext(
         TopicConfigs configs,
         ProducerIds ids,
         PeerPorts peers,
+        Supplier<PayloadContext> payloads,
         ProduceSettings settings) {}

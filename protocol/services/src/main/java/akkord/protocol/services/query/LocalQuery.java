@@ -1,5 +1,6 @@
 package akkord.protocol.services.query;
 
+import akkord.protocol.services.payload.SearchDecoder;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
@@ -40,6 +41,7 @@ final class LocalQuery {
     private final TopicId topicId;
     private final QueryRequest request;
     private final Conditions conditions;
+    private final @Nullable SearchDecoder decoder;
     private volatile boolean isWanted = true;
     private @Nullable PartitionSearch search;
     private long left;
@@ -55,7 +57,9 @@ final class LocalQuery {
         this.partition = partition;
         this.topicId = topicId;
         this.request = request;
-        this.conditions = QueryConditions.of(request);
+        boolean decodes = request.getDecoded() && request.getContainsCount() > 0;
+        this.decoder = decodes ? new SearchDecoder(context.payloads().get()) : null;
+        this.conditions = decoder == null ? QueryConditions.of(request) : QueryConditions.of(request).alsoIn(decoder);
         this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
     }
 
@@ -104,6 +108,7 @@ final class LocalQuery {
         search = known;
         SearchStep step = new SearchStep(context.settings().answerBytes(), left);
         long until = System.nanoTime() + context.settings().tellEvery().toNanos();
+        if (decoder != null) decoder.beginStep();
         known.next(log, readable, step, new Turn(until)::shouldContinue);
         left -= step.hits().size();
         return answer(log, known, step);

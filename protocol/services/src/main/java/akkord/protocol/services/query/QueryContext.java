@@ -1,5 +1,7 @@
 package akkord.protocol.services.query;
 
+import akkord.protocol.services.payload.PayloadContext;
+import java.util.function.Supplier;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.metadata.MetadataCache;
@@ -20,5 +22,6 @@ public record QueryContext(
         MetadataCache metadata,
         Function<NodeImage, Query> peers,
         Function<Throwable, Failure> failure,
+        Supplier<PayloadContext> payloads,
         Executor readers,
         QuerySettings settings) {}

@@ -132,7 +132,7 @@ final class Parsing {
     private ParsedSchema parse(SchemaType type, String text, Map<String, String> references) {
         try {
             return new SchemaParser(context.limits().get())
-                    .parse(new SchemaSource(akkord.protocol.schemas.SchemaType.valueOf(type.name()), text, references));
+                    .parse(new SchemaSource(type, text, references));
         } catch (InvalidSchemaException wrong) {
             throw invalid(String.valueOf(wrong.getMessage()));
         }

@@ -127,6 +127,8 @@ public final class MethodRights {
             row("Schemas/Delete").needs(DELETE, SUBJECT, DeleteSchemaRequest::getSubject),
             row("Schemas/GetSettings").checks(SchemaRights::getSettings),
             row("Schemas/UpdateSettings").checks(SchemaRights::updateSettings),
+            row("Payloads/Decode").restricts(PayloadRights::decode).shows(PayloadRights::decoded),
+            row("Payloads/Encode").restricts(PayloadRights::encode).shows(PayloadRights::encoded),
             row("Schemas/Export").needsOnCluster(ALTER),
             row("Schemas/ImportSchemas").needsOnCluster(ALTER),
             // the cluster

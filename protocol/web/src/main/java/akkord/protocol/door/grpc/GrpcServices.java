@@ -1,5 +1,7 @@
 package akkord.protocol.door.grpc;
 
+import akkord.protocol.grpc.v1.Payloads;
+import akkord.protocol.grpc.v1.PayloadsHandlerFactory;
 import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.SchemasHandlerFactory;
 import akkord.protocol.grpc.health.v1.Health;
@@ -42,6 +44,7 @@ final class GrpcServices {
             new ServiceRow<>(Producer.description, Producer.class, ProducerHandlerFactory::create),
             new ServiceRow<>(Fetch.description, Fetch.class, FetchHandlerFactory::create),
             new ServiceRow<>(Query.description, Query.class, QueryHandlerFactory::create),
+            new ServiceRow<>(Payloads.description, Payloads.class, PayloadsHandlerFactory::create),
             new ServiceRow<>(Topics.description, Topics.class, TopicsHandlerFactory::create),
             new ServiceRow<>(Monitor.description, Monitor.class, MonitorHandlerFactory::create),
             new ServiceRow<>(Schemas.description, Schemas.class, SchemasHandlerFactory::create),

@@ -28,12 +28,12 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
 
     private final Leaders leaders;
     private final CurrentLeaders current;
-    private final BatchRoute route;
+    private final ValidatedBatches route;
 
-    ProduceHandler(Leaders leaders, CurrentLeaders current) {
+    ProduceHandler(ProduceContext context, Leaders leaders, CurrentLeaders current) {
         this.leaders = leaders;
         this.current = current;
-        this.route = new BatchRoute(leaders);
+        this.route = new ValidatedBatches(context, new BatchRoute(leaders));
     }
 
     @Override

@@ -13,9 +13,9 @@ public final class ProduceRequests {
 
     private ProduceRequests() {}
 
-    public static List<RequestRow> rows(Leaders leaders, CurrentLeaders current) {
+    public static List<RequestRow> rows(ProduceContext context, Leaders leaders, CurrentLeaders current) {
         return List.of(
-                new RequestRow(ApiKeys.PRODUCE, 3, 13, EVENT_LOOP, new ProduceHandler(leaders, current)),
+                new RequestRow(ApiKeys.PRODUCE, 3, 13, EVENT_LOOP, new ProduceHandler(context, leaders, current)),
                 new RequestRow(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, EVENT_LOOP, new DescribeProducersHandler(leaders)));
     }
 }

@@ -28,6 +28,11 @@ record SentBatch(ProduceTarget to, ByteBuffer bytes, PartitionProduceResponse sl
         actor.tell(new Append(held, to.acks(), to.deadlineMillis(), answer.connectionId(), transaction, reply));
     }
 
+    void refuse(AppendResult.NotAppended refusal) {
+        answer.asked();
+        answer.appended(slot, refusal);
+    }
+
     void refuse(Errors why, @Nullable String message) {
         answer.refuse(slot, why, message);
     }

@@ -1,5 +1,8 @@
 package akkord.protocol.door.http.console;
 
+import akkord.protocol.grpc.v1.Payloads;
+import akkord.protocol.grpc.v1.DecodeRecordsRequest;
+import akkord.protocol.grpc.v1.EncodePayloadsRequest;
 import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
 import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
@@ -133,6 +136,8 @@ public final class ConsoleRoutes {
                 unary(Producer.class, "Produce", ProduceRequest::getDefaultInstance, Producer::produce),
                 unary(Fetch.class, "Fetch", FetchRequest::getDefaultInstance, Fetch::fetch),
                 streaming(Query.class, "Query", QueryRequest::getDefaultInstance, Query::query),
+                unary(Payloads.class, "Decode", DecodeRecordsRequest::getDefaultInstance, Payloads::decode),
+                unary(Payloads.class, "Encode", EncodePayloadsRequest::getDefaultInstance, Payloads::encode),
                 unary(Groups.class, "List", ListGroupsRequest::getDefaultInstance, Groups::list),
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),

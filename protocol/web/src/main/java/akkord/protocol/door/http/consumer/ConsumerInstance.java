@@ -2,6 +2,7 @@ package akkord.protocol.door.http.consumer;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.door.http.format.SchemaPayloads;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
@@ -349,6 +350,9 @@ final class ConsumerInstance {
         if (request.getPartitionsCount() == 0 || !share.mayRead()) return pause();
         return poll.topics()
                 .fetch(request)
+                .thenCompose(answers -> options.format().hasSchema()
+                        ? new SchemaPayloads(poll.topics().services()).decode(answers)
+                        : completedFuture(answers))
                 .handle((answers, failure) -> failure != null
                         ? take(poll, List.of(), List.of(HttpError.of(failure)))
                         : take(

@@ -33,13 +33,6 @@ public final class ConsumerRoutes {
     private static final String INSTANCE = "/consumers/{group}/instances/{instance}";
     private static final Pattern TYPE_OF_A_FORMAT = Pattern.compile("application/vnd\\.kafka\\.\\w+\\.v2\\+json");
 
-    /** The REST Proxy takes the type of any format for a body without records. */
-    private static final String[] SCHEMA_TYPES = {
-        "application/vnd.kafka.avro.v2+json",
-        "application/vnd.kafka.jsonschema.v2+json",
-        "application/vnd.kafka.protobuf.v2+json"
-    };
-
     private final BaseUrl url;
     private final ConsumerSettings settings;
     private final ConsumerInstances instances;
@@ -128,10 +121,10 @@ public final class ConsumerRoutes {
         return withBody(Route.post(path, summary), body);
     }
 
+    /** The REST Proxy takes the type of any format for a body without records. */
     private static Route.Builder withBody(Route.Builder route, Schema body) {
         return route.accepts(body, RestV2.TYPE, Json.TYPE)
-                .accepts(body, RecordFormat.mediaTypes())
-                .accepts(body, SCHEMA_TYPES);
+                .accepts(body, RecordFormat.mediaTypes());
     }
 
     private Route.Handler ask(BiFunction<HttpCall, ConsumerInstance, CompletionStage<HttpResponse>> question) {

@@ -50,7 +50,7 @@ public final class FollowRoutes {
 
     private static Route.Builder get(String path, String summary) {
         return Route.get(path, summary)
-                .query("format", RecordFormat.NAMES + "; json if absent")
+                .query("format", RecordFormat.NAMES_WITHOUT_SCHEMA + "; json if absent")
                 .query("partitions", "to read, such as 0,1,2; all if absent");
     }
 
@@ -137,6 +137,10 @@ public final class FollowRoutes {
     }
 
     private static RecordFormat format(HttpCall call) {
-        return call.query("format").map(RecordFormat::named).orElse(RecordFormat.JSON);
+        RecordFormat format = call.query("format").map(RecordFormat::named).orElse(RecordFormat.JSON);
+        if (format.hasSchema())
+            throw new HttpError(
+                    42204, "the format of an event stream or socket must be " + RecordFormat.NAMES_WITHOUT_SCHEMA);
+        return format;
     }
 }

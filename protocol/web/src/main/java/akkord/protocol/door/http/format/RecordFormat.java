@@ -26,9 +26,18 @@ public enum RecordFormat {
     /** As strings. */
     TEXT,
     /** The value as a CloudEvent in JSON, the key as a string. */
-    CLOUDEVENTS;
+    CLOUDEVENTS,
+    /** As embedded JSON in Avro's JSON encoding. This and the next two are stored in the format of a registered schema. */
+    AVRO,
+    /** As embedded JSON in Protobuf's mapping. */
+    PROTOBUF,
+    /** As embedded JSON that matches a JSON Schema. */
+    JSONSCHEMA;
 
-    public static final String NAMES = "binary, json, text or cloudevents";
+    public static final String NAMES = "binary, json, text, cloudevents, avro, protobuf or jsonschema";
+
+    /** The formats of event streams and sockets. */
+    public static final String NAMES_WITHOUT_SCHEMA = "binary, json, text or cloudevents";
 
     private static final Schema ENCODING = Schema.TEXT.meaning("base64, where the bytes do not fit the format");
 
@@ -63,6 +72,11 @@ public enum RecordFormat {
         return mediaType;
     }
 
+    /** Whether {@link SchemaPayloads} must convert the records before they are written, or after they are read. */
+    public boolean hasSchema() {
+        return this == AVRO || this == PROTOBUF || this == JSONSCHEMA;
+    }
+
     /** The fields that the REST Proxy gives of a record. */
     public void writeFields(JsonGenerator out, TopicPartition partition, FetchedRecord record) throws IOException {
         out.writeStringField("topic", partition.topic());
@@ -95,7 +109,7 @@ public enum RecordFormat {
     /** Writes bytes that do not fit the format as base64, so that they are not lost and do not block later records. */
     private void write(JsonGenerator out, String field, @Nullable ByteString bytes) throws IOException {
         out.writeFieldName(field);
-        Optional<String> json = this == JSON && bytes != null ? RawJson.of(bytes) : Optional.empty();
+        Optional<String> json = (this == JSON || hasSchema()) && bytes != null ? RawJson.of(bytes) : Optional.empty();
         if (bytes == null) out.writeNull();
         else if (json.isPresent()) out.writeRawValue(json.get());
         else if (this == TEXT && bytes.isValidUtf8()) out.writeUTF8String(bytes.toByteArray(), 0, bytes.size());
@@ -107,7 +121,7 @@ public enum RecordFormat {
 
     /** The value at which the parser of {@code text} stands, which is not null. */
     ByteString read(JsonParser in, byte[] text) throws IOException {
-        if (this == JSON || this == CLOUDEVENTS) return RawJson.value(in, text);
+        if (this == JSON || this == CLOUDEVENTS || hasSchema()) return RawJson.value(in, text);
         if (!in.hasToken(JsonToken.VALUE_STRING))
             throw RecordsReader.wrong(in, this == TEXT ? "a string" : "a string in base64");
         if (this == TEXT) return ByteString.copyFromUtf8(in.getText());

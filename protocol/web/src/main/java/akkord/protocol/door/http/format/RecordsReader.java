@@ -1,5 +1,8 @@
 package akkord.protocol.door.http.format;
 
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Optional;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Schema;
@@ -25,12 +28,18 @@ public final class RecordsReader {
                     .optional("value", Schema.ANY)
                     .optional("partition", Schema.INTEGER.orNull())
                     .optional("timestamp", Schema.INTEGER.meaning("milliseconds since 1970"))
-                    .optional("headers", RecordFormat.HEADERS)));
+                    .optional("headers", RecordFormat.HEADERS)))
+            .optional("key_schema", Schema.TEXT.orNull().meaning("registered under TOPIC-key; with avro, protobuf and jsonschema"))
+            .optional("key_schema_id", Schema.INTEGER.orNull())
+            .optional("value_schema", Schema.TEXT.orNull().meaning("registered under TOPIC-value"))
+            .optional("value_schema_id", Schema.INTEGER.orNull());
 
     private final byte[] body;
     private final int elementsMax;
     private final JsonKeys jsonKeys;
     private final List<PostedRecord> records = new ArrayList<>();
+    private final Map<String, String> schemaTexts = new HashMap<>();
+    private final Map<String, Integer> schemaIds = new HashMap<>();
     private int elements;
 
     /** @param elementsMax records and headers together */
@@ -40,7 +49,7 @@ public final class RecordsReader {
         this.elementsMax = elementsMax;
     }
 
-    /** Parses {@code {"records": [...]}}. Ignores other fields, such as those for schemas. */
+    /** Parses {@code {"records": [...]}}. Ignores other fields, except those for schemas in a format that has them. */
     public List<PostedRecord> records(RecordFormat format) {
         return Json.read(body, in -> {
             expect(in, JsonToken.START_OBJECT, "an object with \"records\"");
@@ -48,11 +57,33 @@ public final class RecordsReader {
                 if (in.currentName().equals("records")) {
                     expect(in, JsonToken.START_ARRAY, "an array");
                     while (nextObject(in)) records.add(record(in, format));
-                } else in.skipChildren();
+                } else if (format.hasSchema()) schemaField(in);
+                else in.skipChildren();
             }
             if (records.isEmpty()) throw Json.wrongField("records", "an array of one record or more");
             return records;
         });
+    }
+
+    private void schemaField(JsonParser in) throws IOException {
+        String name = in.currentName();
+        switch (name) {
+            case "key_schema", "value_schema" -> {
+                expect(in, JsonToken.VALUE_STRING, "a string that holds the schema");
+                schemaTexts.put(name, in.getText());
+            }
+            case "key_schema_id", "value_schema_id" -> schemaIds.put(name, (int) number(in, Integer.MAX_VALUE));
+            default -> in.skipChildren();
+        }
+    }
+
+    /** After {@link #records}. @param part key or value */
+    Optional<String> schemaText(String part) {
+        return Optional.ofNullable(schemaTexts.get(part + "_schema"));
+    }
+
+    Optional<Integer> schemaId(String part) {
+        return Optional.ofNullable(schemaIds.get(part + "_schema_id"));
     }
 
     /** Parses one CloudEvent in the structured mode. */

@@ -1,7 +1,10 @@
 package akkord.protocol.door.http.produce;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akkord.protocol.door.http.format.SchemaPayloads;
+import akkord.protocol.door.http.format.SchemaPayloads.Encoded;
 import akka.http.javadsl.model.HttpResponse;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpCall;
@@ -38,7 +41,7 @@ public final class ProduceRoutes {
 
     public List<Route> all() {
         return List.of(
-                post("/topics/{topic}", "Writes records to a topic").to(admitted(call -> write(call, records(call)))),
+                post("/topics/{topic}", "Writes records to a topic").to(admitted(call -> write(call, OptionalInt.empty()))),
                 post(
                                 "/topics/{topic}/partitions/{partition}",
                                 "Writes records to one partition, unless they name their own")
@@ -62,22 +65,25 @@ public final class ProduceRoutes {
     }
 
     private CompletionStage<HttpResponse> toPartition(HttpCall call) {
-        TopicPartition partition = TopicRoutes.partition(call);
-        OptionalInt number = OptionalInt.of(partition.partition());
-        return write(
-                call,
-                records(call).stream()
-                        .map(posted ->
-                                posted.partition().isPresent() ? posted : new PostedRecord(number, posted.record()))
-                        .toList());
+        return write(call, OptionalInt.of(TopicRoutes.partition(call).partition()));
     }
 
-    private CompletionStage<HttpResponse> write(HttpCall call, List<PostedRecord> records) {
+    /** @param partition for the records that name none */
+    private CompletionStage<HttpResponse> write(HttpCall call, OptionalInt partition) {
+        return records(call).thenCompose(encoded -> publish(call, encoded, partition));
+    }
+
+    private CompletionStage<HttpResponse> publish(HttpCall call, Encoded encoded, OptionalInt partition) {
+        List<PostedRecord> records = partition.isEmpty()
+                ? encoded.records()
+                : encoded.records().stream()
+                        .map(posted -> posted.partition().isPresent() ? posted : new PostedRecord(partition, posted.record()))
+                        .toList();
         Publisher publisher = call.client().publisher();
         return publisher
                 .publishReserved(call.path("topic"), records)
                 .whenComplete((receipt, failure) -> publisher.close())
-                .thenApply(ProduceRoutes::answer)
+                .thenApply(receipt -> answer(receipt, encoded))
                 .exceptionallyCompose(failure -> refusal(call, records, HttpError.of(failure)));
     }
 
@@ -89,15 +95,21 @@ public final class ProduceRoutes {
         return call.client().topics().describe(first).thenCompose(exists -> failedFuture(error));
     }
 
-    private List<PostedRecord> records(HttpCall call) {
+    private CompletionStage<Encoded> records(HttpCall call) {
         String type = call.mediaType();
-        if (type.equals(CloudEvent.BATCH_TYPE))
-            return bodies.reader(call.body()).events();
-        if (type.equals(CloudEvent.TYPE)) return bodies.reader(call.body()).event();
+        if (type.equals(CloudEvent.BATCH_TYPE)) return plain(bodies.reader(call.body()).events());
+        if (type.equals(CloudEvent.TYPE)) return plain(bodies.reader(call.body()).event());
         if (BinaryMode.isUsedBy(call.request()))
-            return List.of(PostedRecord.anywhere(
-                    BinaryMode.read(call.request(), call.body()).binaryRecord()));
-        return bodies.reader(call.body()).records(format(type));
+            return plain(List.of(PostedRecord.anywhere(BinaryMode.read(call.request(), call.body()).binaryRecord())));
+        RecordFormat format = format(type);
+        RecordsReader body = bodies.reader(call.body());
+        return format.hasSchema()
+                ? new SchemaPayloads(call.client().topics().services()).encode(call.path("topic"), format, body)
+                : plain(body.records(format));
+    }
+
+    private static CompletionStage<Encoded> plain(List<PostedRecord> records) {
+        return completedFuture(Encoded.withoutSchema(records));
     }
 
     private static RecordFormat format(String type) {
@@ -110,12 +122,12 @@ public final class ProduceRoutes {
                         + ") or that of a CloudEvent, not " + type);
     }
 
-    private static HttpResponse answer(Receipt receipt) {
+    private static HttpResponse answer(Receipt receipt, Encoded encoded) {
         return RestV2.written(Json.write(out -> {
             out.writeStartObject();
             ReceiptJson.writeField(out, receipt);
-            out.writeNullField("key_schema_id");
-            out.writeNullField("value_schema_id");
+            out.writeObjectField("key_schema_id", encoded.keySchemaId().orElse(null));
+            out.writeObjectField("value_schema_id", encoded.valueSchemaId().orElse(null));
             out.writeEndObject();
         }));
     }

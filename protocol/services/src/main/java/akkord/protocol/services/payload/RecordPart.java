@@ -1,0 +1,42 @@
+package akkord.protocol.services.payload;
+
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.grpc.v1.Header;
+import akkord.protocol.schemas.wire.Envelope;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A record's key or its value. */
+enum RecordPart {
+    KEY("key", Envelope.KEY_HEADER),
+    VALUE("value", Envelope.VALUE_HEADER);
+
+    private final String word;
+    private final ByteString header;
+
+    RecordPart(String word, String header) {
+        this.word = word;
+        this.header = ByteString.copyFromUtf8(header);
+    }
+
+    String word() {
+        return word;
+    }
+
+    /** Null if neither the bytes nor the record's headers name a schema. */
+    @Nullable
+    Envelope envelope(ByteString bytes, List<RecordHeader> headers) {
+        ByteString named = null;
+        for (int i = 0; i < headers.size(); i++)
+            if (headers.get(i).name().equals(header)) named = headers.get(i).value();
+        return Envelope.of(bytes.asReadOnlyByteBuffer(), named == null ? null : named.asReadOnlyByteBuffer());
+    }
+
+    static List<RecordHeader> headers(List<Header> headers) {
+        if (headers.isEmpty()) return List.of();
+        return headers.stream()
+                .map(header -> new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null))
+                .toList();
+    }
+}

@@ -1,0 +1,55 @@
+package akkord.protocol.services.payload;
+
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.DecodedPayload;
+import akkord.protocol.schemas.JsonStyle;
+import akkord.protocol.search.DecodedForms;
+import akkord.protocol.services.common.GrpcStatuses;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes for the search of one partition, on the query's thread. */
+public final class SearchDecoder implements DecodedForms {
+
+    private final SchemaSession session;
+    private final PartDecoder keys;
+    private final PartDecoder values;
+
+    public SearchDecoder(PayloadContext context) {
+        session = new SchemaSession(context);
+        keys = new PartDecoder(session, RecordPart.KEY, JsonStyle.PLAIN, context.unknownIdsMax());
+        values = new PartDecoder(session, RecordPart.VALUE, JsonStyle.PLAIN, context.unknownIdsMax());
+    }
+
+    /** The limit of time applies to each step of a search. */
+    public void beginStep() {
+        session.restartClock();
+    }
+
+    @Override
+    public @Nullable ByteString ofKey(ByteString key, List<RecordHeader> headers) {
+        return json(keys, key, headers);
+    }
+
+    @Override
+    public @Nullable ByteString ofValue(ByteString value, List<RecordHeader> headers) {
+        return json(values, value, headers);
+    }
+
+    private @Nullable ByteString json(PartDecoder decoder, ByteString bytes, List<RecordHeader> headers) {
+        try {
+            DecodedPayload decoded = session.await(() -> decoder.decode(bytes, headers));
+            if (decoded == null) return null;
+            session.requireTime(ErrorCode.POLICY_VIOLATION, "decoding the records of one step");
+            return decoded.hasJson() ? decoded.getJsonBytes() : null;
+        } catch (CompletionException away) {
+            throw new RefusedException(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "the records cannot be decoded now: " + GrpcStatuses.cause(away).getMessage());
+        }
+    }
+}
