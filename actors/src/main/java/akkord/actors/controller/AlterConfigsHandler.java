@@ -2,12 +2,12 @@ package akkord.actors.controller;
 
 import static akkord.actors.controller.Outcomes.refuse;
 
-import akkord.protocol.config.SchemaValidation;
 import akkord.actors.controller.ControllerEvent.ConfigsChanged;
 import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
 import akkord.protocol.config.GroupConfigSchema;
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;

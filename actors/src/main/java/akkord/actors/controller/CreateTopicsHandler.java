@@ -2,9 +2,8 @@ package akkord.actors.controller;
 
 import static akkord.actors.controller.Outcomes.refuse;
 
-import akkord.protocol.config.SchemaValidation;
-import akkord.protocol.metadata.Feature;
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
@@ -13,6 +12,7 @@ import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;

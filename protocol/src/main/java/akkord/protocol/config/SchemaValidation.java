@@ -20,8 +20,8 @@ public record SchemaValidation(Rule keys, Rule values) {
     private static final Names OF_VALUES = new Names("value");
 
     /** The names of all settings of this subject. */
-    public static final Set<String> SETTINGS = Set.of(
-            OF_KEYS.level, OF_KEYS.byId, OF_KEYS.strategy, OF_VALUES.level, OF_VALUES.byId, OF_VALUES.strategy);
+    public static final Set<String> SETTINGS =
+            Set.of(OF_KEYS.level, OF_KEYS.byId, OF_KEYS.strategy, OF_VALUES.level, OF_VALUES.byId, OF_VALUES.strategy);
 
     public enum Level {
         NONE,
@@ -100,15 +100,28 @@ public record SchemaValidation(Rule keys, Rule values) {
 
         Stream<ConfigKey> configKeys() {
             return Stream.of(
-                    key(level, STRING, "none", "What each record's " + part + " must be: `id`, one that names a schema of its"
-                                    + " subject; `content`, one that also matches that schema; `json`, plain JSON that"
-                                    + " matches the latest JSON Schema of the subject `TOPIC-" + part + "`. Akkord's own.")
+                    key(
+                                    level,
+                                    STRING,
+                                    "none",
+                                    "What each record's " + part + " must be: `id`, one that names a schema of its"
+                                            + " subject; `content`, one that also matches that schema; `json`, plain JSON that"
+                                            + " matches the latest JSON Schema of the subject `TOPIC-" + part
+                                            + "`. Akkord's own.")
                             .oneOf("none", "id", "content", "json")
                             .inEffect(),
-                    key(byId, BOOLEAN, "false", "With true, `" + level + "` is `id` instead of `none`. Confluent's name.")
+                    key(
+                                    byId,
+                                    BOOLEAN,
+                                    "false",
+                                    "With true, `" + level + "` is `id` instead of `none`. Confluent's name.")
                             .inEffect(),
-                    key(strategy, STRING, Strategy.TOPIC.className, "The subject whose schemas a record's " + part
-                                    + " may name: `TOPIC-" + part + "`, `RECORD`, or `TOPIC-RECORD`. Confluent's name.")
+                    key(
+                                    strategy,
+                                    STRING,
+                                    Strategy.TOPIC.className,
+                                    "The subject whose schemas a record's " + part + " may name: `TOPIC-" + part
+                                            + "`, `RECORD`, or `TOPIC-RECORD`. Confluent's name.")
                             .oneOf(Stream.of(Strategy.values())
                                     .map(each -> each.className)
                                     .toArray(String[]::new))

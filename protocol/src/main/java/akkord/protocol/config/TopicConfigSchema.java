@@ -1,14 +1,14 @@
 package akkord.protocol.config;
 
-import java.util.Comparator;
-import java.util.stream.Stream;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Every topic setting that Kafka 4.x documents, and how settings become {@link TopicSettings}. */

@@ -128,9 +128,7 @@ public final class Restore {
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
-                node.call(
-                        Methods.CREATE_TOPIC,
-                        whileFilled(topic));
+                node.call(Methods.CREATE_TOPIC, whileFilled(topic));
                 created.add(topic.getName());
             }
             fill(listener);

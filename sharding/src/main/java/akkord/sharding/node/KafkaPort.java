@@ -1,6 +1,5 @@
 package akkord.sharding.node;
 
-import akkord.protocol.partition.BatchValidator;
 import akkord.actors.group.core.consumer.TopicRegex;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
@@ -16,6 +15,7 @@ import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metrics.Reporter;
+import akkord.protocol.partition.BatchValidator;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.quota.QuotaLedger;

@@ -1,32 +1,23 @@
 package akkord.protocol.schemas;
 
-import static akkord.protocol.schemas.TestSchemas.avro;
-import static akkord.protocol.schemas.TestSchemas.jsonSchema;
-import static akkord.protocol.schemas.TestSchemas.quoted;
-import static akkord.protocol.schemas.TestSchemas.hex;
-import static akkord.protocol.schemas.TestSchemas.decode;
-import static akkord.protocol.schemas.TestSchemas.encode;
-import static akkord.protocol.schemas.TestSchemas.assertRefused;
 import static akkord.protocol.schemas.TestSchemas.assertInvalid;
 import static akkord.protocol.schemas.TestSchemas.assertProblem;
+import static akkord.protocol.schemas.TestSchemas.assertRefused;
 import static akkord.protocol.schemas.TestSchemas.assertStable;
+import static akkord.protocol.schemas.TestSchemas.avro;
+import static akkord.protocol.schemas.TestSchemas.decode;
+import static akkord.protocol.schemas.TestSchemas.encode;
+import static akkord.protocol.schemas.TestSchemas.hex;
+import static akkord.protocol.schemas.TestSchemas.jsonSchema;
 import static akkord.protocol.schemas.TestSchemas.parse;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static akkord.protocol.schemas.TestSchemas.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.TreeMap;
 import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schemas.Field.Kind;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,14 +111,16 @@ class AvroSchemaTest {
         assertRefused(() -> nulls.payloadType().check(hex("fe ff ff ff ff ff ff ff 7f 00")), "max-steps");
         ParsedSchema list = avro(record("{'name':'next','type':['null','R']}"));
         assertRefused(() -> list.payloadType().check(hex("02".repeat(100_000) + "00")), "max-payload-depth");
-        ParsedSchema wide = avro("{'type':'array','items':" + record("{'name':'" + "n".repeat(999) + "','type':'null'}") + "}");
+        ParsedSchema wide =
+                avro("{'type':'array','items':" + record("{'name':'" + "n".repeat(999) + "','type':'null'}") + "}");
         assertRefused(() -> decode(wide, hex("80 80 02 00"), JsonStyle.PLAIN), "max-decoded-size");
     }
 
     @Test
     void referencesAreResolvedInAnyOrderAndStayOutOfTheText() {
         Map<String, String> references = new TreeMap<>(Map.of(
-                "a.Customer", quoted("{'type':'record','name':'a.Customer','fields':[{'name':'home','type':'z.Town'}]}"),
+                "a.Customer",
+                        quoted("{'type':'record','name':'a.Customer','fields':[{'name':'home','type':'z.Town'}]}"),
                 "z.Town", quoted("{'type':'enum','name':'z.Town','symbols':['ROME']}")));
         ParsedSchema schema = parse(SchemaType.AVRO, record("{'name':'by','type':'a.Customer'}"), references);
 
@@ -157,7 +150,8 @@ class AvroSchemaTest {
         assertInvalid(() -> avro("'Missing'"), "Missing");
         assertInvalid(() -> avro(record("{'name':'a','type':'int'},{'name':'a','type':'int'}")), "Duplicate field a");
         assertInvalid(() -> avro(record("{'name':'me','type':'R'}")), "circular");
-        assertInvalid(() -> avro("{'type':'array','items':".repeat(101) + "'int'" + "}".repeat(101)), "max-schema-depth");
+        assertInvalid(
+                () -> avro("{'type':'array','items':".repeat(101) + "'int'" + "}".repeat(101)), "max-schema-depth");
         assertInvalid(() -> avro("{'type':'int','doc':'" + "x".repeat(1 << 20) + "'}"), "max-schema-size");
     }
 

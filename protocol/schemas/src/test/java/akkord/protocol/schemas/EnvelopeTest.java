@@ -1,33 +1,21 @@
 package akkord.protocol.schemas;
 
-import static akkord.protocol.schemas.TestSchemas.avro;
-import static akkord.protocol.schemas.TestSchemas.proto;
-import static akkord.protocol.schemas.TestSchemas.hex;
 import static akkord.protocol.schemas.TestSchemas.assertRefused;
+import static akkord.protocol.schemas.TestSchemas.avro;
+import static akkord.protocol.schemas.TestSchemas.hex;
+import static akkord.protocol.schemas.TestSchemas.proto;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigResolveOptions;
-import akkord.protocol.schema.SchemaType;
-import akkord.protocol.schemas.Field.Kind;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import akkord.protocol.schemas.wire.Envelope;
-import akkord.protocol.schemas.wire.SchemaId;
 import akkord.protocol.schemas.wire.Payload;
-import java.util.UUID;
+import akkord.protocol.schemas.wire.SchemaId;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
 
 class EnvelopeTest {
 
@@ -35,8 +23,10 @@ class EnvelopeTest {
 
     @Test
     void theIdAndTheMessageIndexesStandInFrontOfThePayload() {
-        assertThat(Envelope.wrap(258, FILE.payloadType(), new byte[0])).isEqualTo(hex("00 00000102 00").array());
-        assertThat(Envelope.wrap(258, avro("'int'").payloadType(), new byte[] {2})).isEqualTo(hex("00 00000102 02").array());
+        assertThat(Envelope.wrap(258, FILE.payloadType(), new byte[0]))
+                .isEqualTo(hex("00 00000102 00").array());
+        assertThat(Envelope.wrap(258, avro("'int'").payloadType(), new byte[] {2}))
+                .isEqualTo(hex("00 00000102 02").array());
         byte[] nested = Envelope.wrap(258, FILE.payloadType("B.C"), new byte[] {8, 7});
         assertThat(nested).isEqualTo(hex("00 00000102 04 02 00 0807").array());
 
@@ -67,8 +57,8 @@ class EnvelopeTest {
 
     @Test
     void theDefaultLimitsAreThoseOfTheSettings() {
-        assertThat(SchemaLimits.from(ConfigFactory.parseResources("reference.conf").resolve(
-                        ConfigResolveOptions.defaults().setAllowUnresolved(true))))
+        assertThat(SchemaLimits.from(ConfigFactory.parseResources("reference.conf")
+                        .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))))
                 .isEqualTo(SchemaLimits.DEFAULTS);
     }
 }

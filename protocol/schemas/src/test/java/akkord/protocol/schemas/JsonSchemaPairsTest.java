@@ -1,18 +1,12 @@
 package akkord.protocol.schemas;
 
-import static akkord.protocol.schemas.TestSchemas.jsonSchema;
-import static akkord.protocol.schemas.TestSchemas.buffer;
 import static akkord.protocol.schemas.TestSchemas.assertProblem;
+import static akkord.protocol.schemas.TestSchemas.buffer;
+import static akkord.protocol.schemas.TestSchemas.jsonSchema;
 import static akkord.protocol.schemas.TestSchemas.randomOf;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akkord.protocol.schema.SchemaType;
-import akkord.protocol.schemas.Field.Kind;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +14,6 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Generated pairs of schemas. Each judges the same generated values, which are small enough to meet the schemas' bounds. */
 class JsonSchemaPairsTest {
@@ -91,26 +83,60 @@ class JsonSchemaPairsTest {
         String small = choices.among("0", "1", "2");
         String name = choices.among("'a'", "'b'");
         return switch (choices.below(depth == 0 ? 10 : 24)) {
-            case 0, 1, 2 -> "'type':" + choices.among("'null'", "'boolean'", "'integer'", "'number'", "'string'", "'array'", "'object'", "['string','null']", "['object','integer']");
-            case 3 -> choices.among("'minimum'", "'maximum'", "'exclusiveMinimum'", "'exclusiveMaximum'") + ":" + small + choices.among("", ".5");
-            case 4 -> choices.among("'minLength'", "'maxLength'", "'minItems'", "'maxItems'", "'minProperties'", "'maxProperties'") + ":" + small;
-            case 5 -> choices.among("'multipleOf':2", "'multipleOf':0.5", "'pattern':'^a'", "'pattern':'b'", "'uniqueItems':true");
+            case 0, 1, 2 ->
+                "'type':"
+                        + choices.among(
+                                "'null'",
+                                "'boolean'",
+                                "'integer'",
+                                "'number'",
+                                "'string'",
+                                "'array'",
+                                "'object'",
+                                "['string','null']",
+                                "['object','integer']");
+            case 3 ->
+                choices.among("'minimum'", "'maximum'", "'exclusiveMinimum'", "'exclusiveMaximum'") + ":" + small
+                        + choices.among("", ".5");
+            case 4 ->
+                choices.among(
+                                "'minLength'",
+                                "'maxLength'",
+                                "'minItems'",
+                                "'maxItems'",
+                                "'minProperties'",
+                                "'maxProperties'")
+                        + ":" + small;
+            case 5 ->
+                choices.among(
+                        "'multipleOf':2", "'multipleOf':0.5", "'pattern':'^a'", "'pattern':'b'", "'uniqueItems':true");
             case 6 -> "'enum':[" + small + choices.among("", ",'a'", ",null,true", ",{}") + "]";
             case 7 -> "'const':" + choices.among(small, "'a'");
             case 8 -> "'required':[" + name + "]";
             case 9 -> (isNew ? "'dependentRequired'" : "'dependencies'") + ":{" + name + ":['c']}";
-            case 10, 11, 12 -> "'properties':{" + name + ":" + member(choices.of("1"), isNew, depth)
-                    + choices.among("", ",'c':" + member(choices.of("2"), isNew, depth)) + "}";
-            case 13, 14 -> choices.among("'additionalProperties':", "'unevaluatedProperties':")
-                    + choices.among("false", member(choices.of("1"), isNew, depth));
-            case 15 -> "'patternProperties':{" + choices.among("'^a'", "'[ac]'") + ":" + member(choices.of("1"), isNew, depth) + "}";
-            case 16 -> choices.among("'items':", "'contains':", "'additionalItems':", "'unevaluatedItems':") + member(choices.of("1"), isNew, depth);
+            case 10, 11, 12 ->
+                "'properties':{" + name + ":" + member(choices.of("1"), isNew, depth)
+                        + choices.among("", ",'c':" + member(choices.of("2"), isNew, depth)) + "}";
+            case 13, 14 ->
+                choices.among("'additionalProperties':", "'unevaluatedProperties':")
+                        + choices.among("false", member(choices.of("1"), isNew, depth));
+            case 15 ->
+                "'patternProperties':{" + choices.among("'^a'", "'[ac]'") + ":" + member(choices.of("1"), isNew, depth)
+                        + "}";
+            case 16 ->
+                choices.among("'items':", "'contains':", "'additionalItems':", "'unevaluatedItems':")
+                        + member(choices.of("1"), isNew, depth);
             case 17 -> (isNew ? "'prefixItems':[" : "'items':[") + member(choices.of("1"), isNew, depth) + "]";
-            case 18, 19, 20 -> choices.among("'anyOf':[", "'oneOf':[", "'allOf':[") + inner(choices.of("1"), isNew, depth)
-                    + choices.among("", "," + inner(choices.of("2"), isNew, depth)) + "]";
+            case 18, 19, 20 ->
+                choices.among("'anyOf':[", "'oneOf':[", "'allOf':[") + inner(choices.of("1"), isNew, depth)
+                        + choices.among("", "," + inner(choices.of("2"), isNew, depth)) + "]";
             case 21 -> choices.among("'not':", "'propertyNames':") + inner(choices.of("1"), isNew, depth);
-            case 22 -> (isNew ? "'dependentSchemas'" : "'dependencies'") + ":{" + name + ":" + inner(choices.of("1"), isNew, depth) + "}";
-            default -> "'if':" + inner(choices.of("1"), isNew, depth) + choices.among(",'then':", ",'else':") + inner(choices.of("2"), isNew, depth);
+            case 22 ->
+                (isNew ? "'dependentSchemas'" : "'dependencies'") + ":{" + name + ":"
+                        + inner(choices.of("1"), isNew, depth) + "}";
+            default ->
+                "'if':" + inner(choices.of("1"), isNew, depth) + choices.among(",'then':", ",'else':")
+                        + inner(choices.of("2"), isNew, depth);
         };
     }
 
@@ -119,13 +145,17 @@ class JsonSchemaPairsTest {
     }
 
     private static String inner(Choices choices, boolean isNew, int depth) {
-        return choices.oneIn(10) ? choices.among("true", "false") : "{" + keywords(choices.of("keywords"), isNew, depth - 1) + "}";
+        return choices.oneIn(10)
+                ? choices.among("true", "false")
+                : "{" + keywords(choices.of("keywords"), isNew, depth - 1) + "}";
     }
 
     private String value(int depth) {
         if (depth == 0 || random.nextInt(3) == 0) return SCALARS.get(random.nextInt(SCALARS.size()));
         if (random.nextInt(3) == 0)
-            return IntStream.range(0, random.nextInt(4)).mapToObj(i -> value(depth - 1)).collect(Collectors.joining(",", "[", "]"));
+            return IntStream.range(0, random.nextInt(4))
+                    .mapToObj(i -> value(depth - 1))
+                    .collect(Collectors.joining(",", "[", "]"));
         return List.of("a", "b", "c", "ab").stream()
                 .filter(name -> random.nextInt(5) < 2)
                 .map(name -> "'" + name + "':" + value(depth - 1))

@@ -1,35 +1,29 @@
 package akkord.protocol.schemas;
 
-import static akkord.protocol.schemas.TestSchemas.jsonSchema;
-import static akkord.protocol.schemas.TestSchemas.quoted;
-import static akkord.protocol.schemas.TestSchemas.buffer;
-import static akkord.protocol.schemas.TestSchemas.encode;
-import static akkord.protocol.schemas.TestSchemas.assertRefused;
 import static akkord.protocol.schemas.TestSchemas.assertInvalid;
 import static akkord.protocol.schemas.TestSchemas.assertProblem;
+import static akkord.protocol.schemas.TestSchemas.assertRefused;
 import static akkord.protocol.schemas.TestSchemas.assertStable;
+import static akkord.protocol.schemas.TestSchemas.buffer;
+import static akkord.protocol.schemas.TestSchemas.encode;
+import static akkord.protocol.schemas.TestSchemas.jsonSchema;
 import static akkord.protocol.schemas.TestSchemas.parse;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static akkord.protocol.schemas.TestSchemas.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schemas.Field.Kind;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HashMap;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 
 class JsonSchemaTest {
 
@@ -52,7 +46,9 @@ class JsonSchemaTest {
         assertThat(encode(order, "{ 'id': 12345678901234567890123,\n'at': 'a b', 'code': 'AB' }", JsonStyle.PLAIN))
                 .isEqualTo(buffer("{'id':12345678901234567890123,'at':'a b','code':'AB'}"));
         assertThat(order.payloadType().name()).isEqualTo("Order");
-        assertThat(order.payloadType().fields()).map(Field::kind).containsExactly(Kind.LONG, Kind.TIMESTAMP, Kind.STRING, Kind.JSON);
+        assertThat(order.payloadType().fields())
+                .map(Field::kind)
+                .containsExactly(Kind.LONG, Kind.TIMESTAMP, Kind.STRING, Kind.JSON);
         assertStable(order, Map.of());
     }
 
@@ -103,19 +99,23 @@ class JsonSchemaTest {
 
     @Test
     void patternsThatBacktrackForEverMeetALimit() {
-        for (String pattern : List.of("^(a+)+\\\\1b", "(.*){1,30}[bc]", "$" + "(|)".repeat(60) + "(?!)", "$((){99999}){99999}(?!)"))
+        for (String pattern :
+                List.of("^(a+)+\\\\1b", "(.*){1,30}[bc]", "$" + "(|)".repeat(60) + "(?!)", "$((){99999}){99999}(?!)"))
             assertThatThrownBy(() -> check(jsonSchema("{'pattern':'" + pattern + "'}"), "'" + "a".repeat(60) + "'"))
                     .as(pattern)
                     .isInstanceOf(InvalidPayloadException.class)
                     .hasMessageContaining("pattern");
         assertRefused(() -> check(jsonSchema("{'pattern':'^(a+)+\\\\1b'}"), "'" + "a".repeat(60) + "'"), "max-steps");
-        assertRefused(() -> check(jsonSchema("{'pattern':'^(a|bb)*$'}"), "'" + "abb".repeat(200_000) + "'"), "repeats a group too often");
+        assertRefused(
+                () -> check(jsonSchema("{'pattern':'^(a|bb)*$'}"), "'" + "abb".repeat(200_000) + "'"),
+                "repeats a group too often");
     }
 
     @Test
     void schemasAndPayloadsThatExpandWithoutEndMeetALimit() {
         String doubling = IntStream.range(0, 60)
-                .mapToObj(n -> "'d" + n + "':{'allOf':[{'$ref':'#/$defs/d" + (n + 1) + "'},{'$ref':'#/$defs/d" + (n + 1) + "'}]},")
+                .mapToObj(n -> "'d" + n + "':{'allOf':[{'$ref':'#/$defs/d" + (n + 1) + "'},{'$ref':'#/$defs/d" + (n + 1)
+                        + "'}]},")
                 .collect(Collectors.joining("", "{'$ref':'#/$defs/d0','$defs':{", "'d60':{'type':'integer'}}}"));
         assertRefused(() -> check(jsonSchema(doubling), "1"), "max-steps");
         assertProblem(jsonSchema(doubling), jsonSchema("{'type':'integer','minimum':1}"), "max-steps");
@@ -130,17 +130,21 @@ class JsonSchemaTest {
                 "common/customer.json", quoted("{'properties':{'home':{'$ref':'urn:town#/$defs/name'}}}"),
                 "town", quoted("{'$id':'urn:town','$defs':{'name':{'type':'string'}}}"));
         for (String id : List.of("", "'$id':'https://shop.example/order.json',")) {
-            ParsedSchema schema =
-                    parse(SchemaType.JSON, "{" + id + "'properties':{'by':{'$ref':'common/customer.json'}}}", references);
+            ParsedSchema schema = parse(
+                    SchemaType.JSON, "{" + id + "'properties':{'by':{'$ref':'common/customer.json'}}}", references);
             assertRefused(() -> check(schema, "{'by':{'home':1}}"), "field by.home:");
-            assertProblem(schema, jsonSchema("{'properties':{'by':{'properties':{'home':{'type':'null'}}}}}"), "field by.home:");
+            assertProblem(
+                    schema,
+                    jsonSchema("{'properties':{'by':{'properties':{'home':{'type':'null'}}}}}"),
+                    "field by.home:");
         }
     }
 
     @Test
     void noReferenceIsReadFromAFileOrTheClassPath(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("there.json"), "{}");
-        for (String uri : List.of(file.toUri().toString(), "classpath:draft-07/schema", "https://schemas.invalid/a.json"))
+        for (String uri :
+                List.of(file.toUri().toString(), "classpath:draft-07/schema", "https://schemas.invalid/a.json"))
             assertInvalid(() -> jsonSchema("{'$ref':'" + uri + "'}"), "is not among the schema's references");
         assertInvalid(() -> jsonSchema("{'$schema':'" + file.toUri() + "'}"), "no meta-schema is fetched");
     }
@@ -155,7 +159,8 @@ class JsonSchemaTest {
         assertInvalid(() -> jsonSchema("{'anyOf':[{'type':'null'},{'$ref':'#'}]}"), "circular");
         assertInvalid(() -> jsonSchema("{'not':".repeat(101) + "{}" + "}".repeat(101)), "max-schema-depth");
         assertInvalid(
-                () -> parse(SchemaType.JSON, "{'$ref':'a/x'}", Map.of("a/x", quoted("{'items':{'$ref':'a/x'}}"))), "circular");
+                () -> parse(SchemaType.JSON, "{'$ref':'a/x'}", Map.of("a/x", quoted("{'items':{'$ref':'a/x'}}"))),
+                "circular");
     }
 
     @ParameterizedTest

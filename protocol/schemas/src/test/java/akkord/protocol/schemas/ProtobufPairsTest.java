@@ -1,26 +1,10 @@
 package akkord.protocol.schemas;
 
-import static akkord.protocol.schemas.TestSchemas.proto;
 import static akkord.protocol.schemas.TestSchemas.assertStable;
+import static akkord.protocol.schemas.TestSchemas.proto;
 import static akkord.protocol.schemas.TestSchemas.randomOf;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akkord.protocol.schema.SchemaType;
-import akkord.protocol.schemas.Field.Kind;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -28,6 +12,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 /** Generated pairs of schemas and generated records, with protobuf-java's parser as the judge. */
 class ProtobufPairsTest {
@@ -70,7 +61,8 @@ class ProtobufPairsTest {
             Descriptor descriptor = first(schema);
             byte[] bytes = message(descriptor).toByteArray();
             for (JsonStyle style : JsonStyle.values())
-                assertThat(type.fromJson(type.toJson(ByteBuffer.wrap(bytes), style), style)).isEqualTo(bytes);
+                assertThat(type.fromJson(type.toJson(ByteBuffer.wrap(bytes), style), style))
+                        .isEqualTo(bytes);
             for (int i = 0; i < 20 && bytes.length > 0; i++) {
                 byte[] damaged = bytes.clone();
                 damaged[random.nextInt(bytes.length)] = (byte) random.nextInt();
@@ -99,8 +91,9 @@ class ProtobufPairsTest {
 
     private static String file(Choices choices) {
         boolean isProto3 = choices.oneIn(2);
-        return "syntax = '" + (isProto3 ? "proto3" : "proto2") + "'; message M { " + fields(choices.of("M"), isProto3, "Inner")
-                + "} message Inner { " + fields(choices.of("Inner"), isProto3, "string") + "}";
+        return "syntax = '" + (isProto3 ? "proto3" : "proto2") + "'; message M { "
+                + fields(choices.of("M"), isProto3, "Inner") + "} message Inner { "
+                + fields(choices.of("Inner"), isProto3, "string") + "}";
     }
 
     private static String fields(Choices choices, boolean isProto3, String nested) {
@@ -108,8 +101,23 @@ class ProtobufPairsTest {
         StringBuilder oneof = new StringBuilder();
         for (int number = 1; number <= 4; number++) {
             Choices its = choices.of("field " + number);
-            String type = its.among("int32", "int64", "uint32", "uint64", "bool", "sint32", "sint64", "fixed32", "sfixed32",
-                    "fixed64", "float", "double", "string", "bytes", nested, nested);
+            String type = its.among(
+                    "int32",
+                    "int64",
+                    "uint32",
+                    "uint64",
+                    "bool",
+                    "sint32",
+                    "sint64",
+                    "fixed32",
+                    "sfixed32",
+                    "fixed64",
+                    "float",
+                    "double",
+                    "string",
+                    "bytes",
+                    nested,
+                    nested);
             String rest = " " + its.among("f_", "g_") + number + " = " + number + "; ";
             switch (its.below(7)) {
                 case 0 -> {}
@@ -124,8 +132,11 @@ class ProtobufPairsTest {
     }
 
     private static Descriptor first(ParsedSchema schema) throws Exception {
-        FileDescriptorProto file = FileDescriptorProto.parseFrom(Base64.getDecoder().decode(schema.serialized()));
-        return FileDescriptor.buildFrom(file, new FileDescriptor[0]).getMessageTypes().get(0);
+        FileDescriptorProto file =
+                FileDescriptorProto.parseFrom(Base64.getDecoder().decode(schema.serialized()));
+        return FileDescriptor.buildFrom(file, new FileDescriptor[0])
+                .getMessageTypes()
+                .get(0);
     }
 
     private Message message(Descriptor type) {

@@ -1,47 +1,39 @@
 package akkord.protocol.schemas;
 
-import static akkord.protocol.schemas.TestSchemas.proto;
-import static akkord.protocol.schemas.TestSchemas.quoted;
-import static akkord.protocol.schemas.TestSchemas.hex;
-import static akkord.protocol.schemas.TestSchemas.decode;
-import static akkord.protocol.schemas.TestSchemas.encode;
-import static akkord.protocol.schemas.TestSchemas.assertRefused;
 import static akkord.protocol.schemas.TestSchemas.assertInvalid;
 import static akkord.protocol.schemas.TestSchemas.assertProblem;
+import static akkord.protocol.schemas.TestSchemas.assertRefused;
 import static akkord.protocol.schemas.TestSchemas.assertStable;
+import static akkord.protocol.schemas.TestSchemas.decode;
+import static akkord.protocol.schemas.TestSchemas.encode;
+import static akkord.protocol.schemas.TestSchemas.hex;
 import static akkord.protocol.schemas.TestSchemas.parse;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static akkord.protocol.schemas.TestSchemas.proto;
+import static akkord.protocol.schemas.TestSchemas.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schemas.Field.Kind;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import com.google.protobuf.Any;
+import com.google.protobuf.AnyProto;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.StructProto;
-import com.google.protobuf.TypeProto;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Any;
-import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
+import com.google.protobuf.TypeProto;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WrappersProto;
-import com.google.protobuf.AnyProto;
-import com.google.protobuf.DurationProto;
+import com.google.protobuf.util.JsonFormat;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProtobufSchemaTest {
 
@@ -84,10 +76,15 @@ class ProtobufSchemaTest {
         ParsedSchema order = proto(ORDER);
         ByteBuffer payload = encode(order, PLAIN, JsonStyle.PLAIN);
         FileDescriptor file = FileDescriptor.buildFrom(descriptor(order), new FileDescriptor[] {
-            TimestampProto.getDescriptor(), WrappersProto.getDescriptor(), AnyProto.getDescriptor(), StructProto.getDescriptor()
+            TimestampProto.getDescriptor(),
+            WrappersProto.getDescriptor(),
+            AnyProto.getDescriptor(),
+            StructProto.getDescriptor()
         });
         String byLibrary = JsonFormat.printer()
-                .usingTypeRegistry(JsonFormat.TypeRegistry.newBuilder().add(file.getMessageTypes()).build())
+                .usingTypeRegistry(JsonFormat.TypeRegistry.newBuilder()
+                        .add(file.getMessageTypes())
+                        .build())
                 .omittingInsignificantWhitespace()
                 .print(DynamicMessage.parseFrom(file.getMessageTypes().get(0), payload.array()));
 
@@ -132,7 +129,8 @@ class ProtobufSchemaTest {
     void unknownFieldsPassAndRequiredOnesMustBeThere() {
         ParsedSchema strict = proto("syntax = 'proto2'; message M { required int32 a = 1; }");
 
-        assertThat(decode(strict, hex("08 01 78 01 7b 08 01 7c"), JsonStyle.PLAIN)).isEqualTo(quoted("{'a':1}"));
+        assertThat(decode(strict, hex("08 01 78 01 7b 08 01 7c"), JsonStyle.PLAIN))
+                .isEqualTo(quoted("{'a':1}"));
         assertRefused(() -> strict.payloadType().check(hex("78 01")), "field a: it is required and missing");
         assertRefused(() -> encode(strict, "{}", JsonStyle.PLAIN), "field a: it is required and missing");
     }
@@ -145,7 +143,11 @@ class ProtobufSchemaTest {
         Any any = Any.getDefaultInstance();
         for (int i = 0; i < 200; i++) any = Any.pack(any);
         ByteBuffer nested = UnknownFieldSet.newBuilder()
-                .addField(9, UnknownFieldSet.Field.newBuilder().addLengthDelimited(any.toByteString()).build())
+                .addField(
+                        9,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addLengthDelimited(any.toByteString())
+                                .build())
                 .build()
                 .toByteString()
                 .asReadOnlyByteBuffer();
@@ -169,9 +171,18 @@ class ProtobufSchemaTest {
         for (FileDescriptor file : List.of(StructProto.getDescriptor(), TypeProto.getDescriptor())) {
             FileDescriptorProto again = descriptor(parse(SchemaType.PROTOBUF, base64(file.toProto()), Map.of()));
             assertThat(again.toString().replaceAll("(?m)^ *json_name: .*\n", ""))
-                    .isEqualTo(file.toProto().toBuilder().setName("default").build().toString().replaceAll("(?m)^ *json_name: .*\n", ""));
+                    .isEqualTo(file.toProto().toBuilder()
+                            .setName("default")
+                            .build()
+                            .toString()
+                            .replaceAll("(?m)^ *json_name: .*\n", ""));
         }
-        assertStable(parse(SchemaType.PROTOBUF, base64(DescriptorProtos.getDescriptor().toProto()), Map.of()), Map.of());
+        assertStable(
+                parse(
+                        SchemaType.PROTOBUF,
+                        base64(DescriptorProtos.getDescriptor().toProto()),
+                        Map.of()),
+                Map.of());
     }
 
     @Test
@@ -197,17 +208,26 @@ class ProtobufSchemaTest {
 
         assertStable(schema, Map.of());
         assertStable(proto(ORDER), Map.of());
-        assertThat(schema.canonical()).contains("optional bytes raw = 3 [default = \"\\377\\000a\"", ".google.type.Money price = 5;");
-        assertThat(proto(schema.canonical()).payloadType("M.Last").messageIndexes()).containsExactly(0, 3);
+        assertThat(schema.canonical())
+                .contains("optional bytes raw = 3 [default = \"\\377\\000a\"", ".google.type.Money price = 5;");
+        assertThat(proto(schema.canonical()).payloadType("M.Last").messageIndexes())
+                .containsExactly(0, 3);
     }
 
     @Test
     void customOptionsOfADescriptorArePrintedByTheirDefinitions() throws Exception {
         FileDescriptorProto.Builder file =
                 descriptor(proto("import 'confluent/meta.proto'; message M { string a = 1; }")).toBuilder();
-        file.getMessageTypeBuilder(0).getFieldBuilder(0).getOptionsBuilder().setUnknownFields(UnknownFieldSet.newBuilder()
-                .addField(1088, UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.fromHex("1a03504949")).build())
-                .build());
+        file.getMessageTypeBuilder(0)
+                .getFieldBuilder(0)
+                .getOptionsBuilder()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(
+                                1088,
+                                UnknownFieldSet.Field.newBuilder()
+                                        .addLengthDelimited(ByteString.fromHex("1a03504949"))
+                                        .build())
+                        .build());
 
         assertThat(parse(SchemaType.PROTOBUF, base64(file.build()), Map.of()).canonical())
                 .contains("string a = 1 [(confluent.field_meta) = {tags: \"PII\"}];");
@@ -226,7 +246,8 @@ class ProtobufSchemaTest {
     void importsComeFromTheReferencesAlone() {
         String top = "syntax = 'proto3'; import 'a.proto'; message Top { A a = 1; }";
         String a = quoted("syntax = 'proto3'; import 'b.proto'; message A { B b = 1; }");
-        Map<String, String> references = Map.of("a.proto", a, "b.proto", proto("message B { int32 n = 1; }").serialized());
+        Map<String, String> references = Map.of(
+                "a.proto", a, "b.proto", proto("message B { int32 n = 1; }").serialized());
 
         assertThat(decode(parse(SchemaType.PROTOBUF, top, references), hex("0a 04 0a 02 08 07"), JsonStyle.PLAIN))
                 .isEqualTo(quoted("{'a':{'b':{'n':7}}}"));
@@ -264,7 +285,15 @@ class ProtobufSchemaTest {
     void fieldsHaveTheKindsOfThePlainStyle() {
         assertThat(proto(ORDER).payloadType().fields())
                 .map(Field::kind)
-                .startsWith(Kind.DECIMAL, Kind.JSON, Kind.JSON, Kind.STRING, Kind.BYTES, Kind.STRING, Kind.TIMESTAMP, Kind.DOUBLE);
+                .startsWith(
+                        Kind.DECIMAL,
+                        Kind.JSON,
+                        Kind.JSON,
+                        Kind.STRING,
+                        Kind.BYTES,
+                        Kind.STRING,
+                        Kind.TIMESTAMP,
+                        Kind.DOUBLE);
     }
 
     @ParameterizedTest

@@ -73,8 +73,11 @@ final class TestSchemas {
     static void assertStable(ParsedSchema schema, Map<String, String> references) {
         SchemaParser parser = new SchemaParser(SchemaLimits.DEFAULTS);
         for (String form : List.of(schema.canonical(), schema.normalized()))
-            assertThat(parser.parse(new SchemaSource(schema.type(), form, references)).canonical()).isEqualTo(form);
-        assertThat(parser.parse(new SchemaSource(schema.type(), schema.serialized(), references)).canonical())
+            assertThat(parser.parse(new SchemaSource(schema.type(), form, references))
+                            .canonical())
+                    .isEqualTo(form);
+        assertThat(parser.parse(new SchemaSource(schema.type(), schema.serialized(), references))
+                        .canonical())
                 .isEqualTo(schema.canonical());
     }
 

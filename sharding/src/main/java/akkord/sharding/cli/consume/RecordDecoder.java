@@ -74,7 +74,8 @@ public final class RecordDecoder {
     }
 
     private boolean mayHaveSchema(FetchedRecord record) {
-        boolean isNamed = (decodesKeys && beginsLikeId(record.getKey())) || (decodesValues && beginsLikeId(record.getValue()));
+        boolean isNamed =
+                (decodesKeys && beginsLikeId(record.getKey())) || (decodesValues && beginsLikeId(record.getValue()));
         for (int i = 0; i < record.getHeadersCount() && !isNamed; i++) isNamed = namesSchema(record.getHeaders(i));
         return isNamed && record.getSerializedSize() <= RECORD_BYTES_MAX;
     }
@@ -102,7 +103,8 @@ public final class RecordDecoder {
             return client.call(PayloadMethods.DECODE, request.build()).getRecordsList();
         } catch (ServerRefusedException refused) {
             // An older node has no registry.
-            if (refused.code() == Status.Code.PERMISSION_DENIED) warn("records are not decoded: " + refused.getMessage());
+            if (refused.code() == Status.Code.PERMISSION_DENIED)
+                warn("records are not decoded: " + refused.getMessage());
             else if (refused.code() != Status.Code.UNIMPLEMENTED) throw refused;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -1,7 +1,7 @@
 package akkord.sharding.cli.consume;
 
-import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.protocol.grpc.v1.DecodedPayload;
+import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import akkord.sharding.cli.Escapes;
@@ -25,7 +25,8 @@ public final class RecordFormat {
 
     @FunctionalInterface
     private interface Part {
-        void print(int partition, FetchedRecord record, DecodedRecord decoded, int deliveries, OutputStream out) throws IOException;
+        void print(int partition, FetchedRecord record, DecodedRecord decoded, int deliveries, OutputStream out)
+                throws IOException;
     }
 
     private final List<Part> parts = new ArrayList<>();
@@ -69,13 +70,14 @@ public final class RecordFormat {
         RecordFormat format = new RecordFormat(new byte[0]);
         format.printsKeys = true;
         format.printsValues = true;
-        format.parts.add(
-                (partition, record, decoded, deliveries, out) -> text(RecordJson.of(topic, partition, record, decoded, deliveries), out));
+        format.parts.add((partition, record, decoded, deliveries, out) ->
+                text(RecordJson.of(topic, partition, record, decoded, deliveries), out));
         return format;
     }
 
     /** @param deliveries the record's delivery count; 1 if it is not from a queue */
-    public void print(int partition, FetchedRecord record, DecodedRecord decoded, int deliveries, OutputStream out) throws IOException {
+    public void print(int partition, FetchedRecord record, DecodedRecord decoded, int deliveries, OutputStream out)
+            throws IOException {
         for (Part part : parts) part.print(partition, record, decoded, deliveries, out);
     }
 
@@ -100,8 +102,12 @@ public final class RecordFormat {
 
     private Part field(char name) {
         return switch (name) {
-            case 'v' -> (partition, record, decoded, deliveries, out) -> bytes(record.hasValue(), shown(record.getValue(), decoded.getValue()), out);
-            case 'k' -> (partition, record, decoded, deliveries, out) -> bytes(record.hasKey(), shown(record.getKey(), decoded.getKey()), out);
+            case 'v' ->
+                (partition, record, decoded, deliveries, out) ->
+                        bytes(record.hasValue(), shown(record.getValue(), decoded.getValue()), out);
+            case 'k' ->
+                (partition, record, decoded, deliveries, out) ->
+                        bytes(record.hasKey(), shown(record.getKey(), decoded.getKey()), out);
             case 'o' -> (partition, record, decoded, deliveries, out) -> number(record.getOffset(), out);
             case 'p' -> (partition, record, decoded, deliveries, out) -> number(partition, out);
             case 'd' -> (partition, record, decoded, deliveries, out) -> number(deliveries, out);

@@ -1,7 +1,7 @@
 package akkord.sharding.cli.consume;
 
-import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.protocol.grpc.v1.DecodedPayload;
+import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import akkord.sharding.cli.output.MessageJson;
@@ -43,7 +43,11 @@ final class RecordJson {
     }
 
     private static void append(String part, DecodedPayload decoded, StringBuilder json) {
-        json.append(decoded.getJson()).append(",\"").append(part).append("_schema_id\":").append(decoded.getSchemaId());
+        json.append(decoded.getJson())
+                .append(",\"")
+                .append(part)
+                .append("_schema_id\":")
+                .append(decoded.getSchemaId());
     }
 
     private static void append(boolean isPresent, ByteString bytes, StringBuilder json) {

@@ -184,7 +184,12 @@ final class RecordPrinter {
                     continue;
                 }
                 if (isFull()) return false;
-                format.print(part.getPartition(), record, decoded.at(index), deliveries(counts, part.getPartition(), record), out);
+                format.print(
+                        part.getPartition(),
+                        record,
+                        decoded.at(index),
+                        deliveries(counts, part.getPartition(), record),
+                        out);
                 long bytes = record.getKey().size() + (long) record.getValue().size();
                 progress.add(1, bytes);
                 printed.put(part.getPartition(), record.getOffset() + 1);

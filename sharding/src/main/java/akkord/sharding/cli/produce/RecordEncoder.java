@@ -39,11 +39,13 @@ final class RecordEncoder {
     }
 
     /** Fixes the id, so that a version that is registered meanwhile does not change the schema of later lines. */
-    private @Nullable EncodePayloadsRequest withId(@Nullable EncodePayloadsRequest request) throws InterruptedException {
+    private @Nullable EncodePayloadsRequest withId(@Nullable EncodePayloadsRequest request)
+            throws InterruptedException {
         if (request == null) return null;
         try {
             EncodePayloadsResponse found = client.call(PayloadMethods.ENCODE, request);
-            if (!found.getError().isEmpty()) throw run.endedBy("Schema " + found.getSchemaId() + ": " + found.getError() + ".");
+            if (!found.getError().isEmpty())
+                throw run.endedBy("Schema " + found.getSchemaId() + ": " + found.getError() + ".");
             return request.toBuilder().setSchemaId(found.getSchemaId()).build();
         } catch (ServerRefusedException refused) {
             throw run.notBegun(refused);
@@ -79,9 +81,20 @@ final class RecordEncoder {
         List<NewRecord> records = List.copyOf(gathered);
         gathered.clear();
         gatheredBytes = 0;
-        Encoded encodedKeys = encode("key", keys, records.stream().filter(NewRecord::hasKey).map(NewRecord::getKey).toList());
-        Encoded encodedValues =
-                encode("value", values, records.stream().filter(NewRecord::hasValue).map(NewRecord::getValue).toList());
+        Encoded encodedKeys = encode(
+                "key",
+                keys,
+                records.stream()
+                        .filter(NewRecord::hasKey)
+                        .map(NewRecord::getKey)
+                        .toList());
+        Encoded encodedValues = encode(
+                "value",
+                values,
+                records.stream()
+                        .filter(NewRecord::hasValue)
+                        .map(NewRecord::getValue)
+                        .toList());
         for (NewRecord record : records) {
             NewRecord.Builder encoded = record.toBuilder();
             if (record.hasKey()) encoded.setKey(encodedKeys.next());
@@ -96,11 +109,12 @@ final class RecordEncoder {
             throws InterruptedException {
         if (schema == null || json.isEmpty()) return new Encoded(json, "");
         try {
-            EncodePayloadsResponse response =
-                    client.call(PayloadMethods.ENCODE, schema.toBuilder().addAllJson(json).build());
+            EncodePayloadsResponse response = client.call(
+                    PayloadMethods.ENCODE, schema.toBuilder().addAllJson(json).build());
             return new Encoded(
                     response.getPayloadsList(),
-                    "has a " + part + " that does not match schema " + response.getSchemaId() + ": " + response.getError() + ".");
+                    "has a " + part + " that does not match schema " + response.getSchemaId() + ": "
+                            + response.getError() + ".");
         } catch (ServerRefusedException refused) {
             return new Encoded(List.of(), "cannot be encoded: " + refused.getMessage());
         }

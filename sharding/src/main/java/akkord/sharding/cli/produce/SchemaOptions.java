@@ -10,7 +10,8 @@ final class SchemaOptions {
     @Option(
             names = "--value-schema",
             paramLabel = "SUBJECT|ID",
-            description = "Each value is JSON; encode it with the subject's latest schema, or with the schema of this id.")
+            description =
+                    "Each value is JSON; encode it with the subject's latest schema, or with the schema of this id.")
     private @Nullable String valueSchema;
 
     @Option(names = "--key-schema", paramLabel = "SUBJECT|ID", description = "The same for each key.")

@@ -1,10 +1,10 @@
 package akkord.sharding.cli.query;
 
-import akkord.sharding.cli.consume.RecordDecoder;
 import akkord.protocol.grpc.v1.FoundRecord;
 import akkord.protocol.grpc.v1.QueryProgress;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.sharding.cli.consume.RecordDecoder;
 import akkord.sharding.cli.consume.RecordFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AnswerStream;
@@ -44,7 +44,12 @@ final class MatchPrinter {
      * @param formats the record format by topic
      * @param shown whether to show the progress
      */
-    MatchPrinter(PrintStream console, PrintWriter err, Function<String, RecordFormat> formats, RecordDecoder decoder, boolean shown) {
+    MatchPrinter(
+            PrintStream console,
+            PrintWriter err,
+            Function<String, RecordFormat> formats,
+            RecordDecoder decoder,
+            boolean shown) {
         this.console = console;
         this.out = new BufferedOutputStream(console, BUFFER_BYTES);
         this.err = err;

@@ -1,6 +1,5 @@
 package akkord.sharding.cli.query;
 
-import akkord.sharding.cli.consume.RecordDecoder;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
@@ -11,6 +10,7 @@ import akkord.sharding.cli.HeaderConverter;
 import akkord.sharding.cli.InterruptHook;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.StartingPoint;
+import akkord.sharding.cli.consume.RecordDecoder;
 import akkord.sharding.cli.consume.RecordFormat;
 import akkord.sharding.cli.output.Terminal;
 import akkord.sharding.client.AkkordClient;
@@ -81,7 +81,8 @@ public final class QueryCommand implements Callable<Integer> {
     @Option(
             names = "--contains",
             paramLabel = "TEXT",
-            description = "The key or the value contains this, in JSON also as escapes, or decoded by its schema; may be repeated.")
+            description =
+                    "The key or the value contains this, in JSON also as escapes, or decoded by its schema; may be repeated.")
     private final List<String> texts = new ArrayList<>();
 
     @Option(names = "--ignore-case", description = "--contains matches upper and lower case.")
@@ -120,7 +121,9 @@ public final class QueryCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print an object a line, as akkord consume does.")
     private boolean json;
 
-    @Option(names = "--raw", description = "Do not decode keys and values that name a schema, neither to search nor to print them.")
+    @Option(
+            names = "--raw",
+            description = "Do not decode keys and values that name a schema, neither to search nor to print them.")
     private boolean raw;
 
     @Option(

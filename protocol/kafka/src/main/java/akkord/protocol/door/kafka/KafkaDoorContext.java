@@ -1,9 +1,9 @@
 package akkord.protocol.door.kafka;
 
-import akkord.protocol.door.kafka.produce.ProduceContext;
 import akkord.protocol.door.kafka.cluster.ClusterContext;
 import akkord.protocol.door.kafka.fetch.FetchContext;
 import akkord.protocol.door.kafka.group.GroupContext;
+import akkord.protocol.door.kafka.produce.ProduceContext;
 import akkord.protocol.door.kafka.setting.SettingContext;
 import akkord.protocol.door.kafka.share.ShareContext;
 import akkord.protocol.door.kafka.topic.TopicContext;
@@ -14,7 +14,7 @@ import akkord.protocol.quota.QuotaLedger;
 /** The node's services for the Kafka door. Each request kind sees only its part. */
 public interface KafkaDoorContext
         extends ProduceContext,
- TransactionContext,
+                TransactionContext,
                 FetchContext,
                 ShareContext,
                 GroupContext,

@@ -64,7 +64,8 @@ public final class PayloadsService implements Payloads {
                     in.getMessageName().isEmpty() ? parsed.payloadType() : parsed.payloadType(in.getMessageName());
             for (ByteString json : in.getJsonList()) {
                 session.requireTime(ErrorCode.INVALID_REQUEST, "encoding the payloads");
-                byte[] payload = Envelope.wrap(schema.id(), type, type.fromJson(json.toByteArray(), style(in.getStyle())));
+                byte[] payload =
+                        Envelope.wrap(schema.id(), type, type.fromJson(json.toByteArray(), style(in.getStyle())));
                 bytes += RECORD_BYTES + payload.length;
                 if (bytes > bytesMax)
                     throw new RefusedException(
@@ -85,7 +86,8 @@ public final class PayloadsService implements Payloads {
                     .orElseThrow(() -> new SchemaException(
                             SchemaError.SUBJECT_NOT_FOUND, "there is no subject \"" + in.getSubject() + "\""));
         if (!in.hasSchemaId())
-            throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names neither a schema id nor a subject");
+            throw new RefusedException(
+                    ErrorCode.INVALID_REQUEST, "the request names neither a schema id nor a subject");
         return session.find(new SchemaId.Numeric(in.getSchemaId()))
                 .orElseThrow(() -> new SchemaException(
                         SchemaError.SCHEMA_NOT_FOUND, "there is no schema with the id " + in.getSchemaId()));
@@ -114,7 +116,8 @@ public final class PayloadsService implements Payloads {
             this.session = new SchemaSession(context);
             this.request = request;
             this.keys = new PartDecoder(session, RecordPart.KEY, style(request.getStyle()), context.unknownIdsMax());
-            this.values = new PartDecoder(session, RecordPart.VALUE, style(request.getStyle()), context.unknownIdsMax());
+            this.values =
+                    new PartDecoder(session, RecordPart.VALUE, style(request.getStyle()), context.unknownIdsMax());
             this.bytesLeft = context.decodeResponseBytes();
         }
 
@@ -142,7 +145,10 @@ public final class PayloadsService implements Payloads {
             int id = payload.getSchemaId();
             if (request.getWithSubjects() && !response.containsSubjects(id))
                 response.putSubjects(
-                        id, SubjectNames.newBuilder().addAllNames(session.subjectsOf(id)).build());
+                        id,
+                        SubjectNames.newBuilder()
+                                .addAllNames(session.subjectsOf(id))
+                                .build());
             return payload;
         }
     }

@@ -32,7 +32,8 @@ public final class SchemaEnforcer implements BatchValidator {
     }
 
     @Override
-    public CompletableFuture<Optional<NotAppended>> validate(String topic, SchemaValidation validation, ByteBuffer batch) {
+    public CompletableFuture<Optional<NotAppended>> validate(
+            String topic, SchemaValidation validation, ByteBuffer batch) {
         Check check = new Check(topic, validation);
         ByteBuffer own = batch.duplicate();
         return check.session
@@ -51,7 +52,8 @@ public final class SchemaEnforcer implements BatchValidator {
     }
 
     private static Refusal refusal(RecordFault fault, String whole) {
-        return new Refusal(ErrorCode.INVALID_RECORD, "record " + fault.index() + " of the " + whole + ": " + fault.what());
+        return new Refusal(
+                ErrorCode.INVALID_RECORD, "record " + fault.index() + " of the " + whole + ": " + fault.what());
     }
 
     /** Kafka's producers do not all retry COORDINATOR_NOT_AVAILABLE, so Kafka answers them with this code instead. */

@@ -1,6 +1,5 @@
 package akkord.protocol.services.payload;
 
-import org.jspecify.annotations.Nullable;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.schema.ResolvedSchema;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registry as one batch, request or query sees it: each question is asked once. Used by one thread at a time.

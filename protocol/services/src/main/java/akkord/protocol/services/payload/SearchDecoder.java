@@ -49,7 +49,8 @@ public final class SearchDecoder implements DecodedForms {
         } catch (CompletionException away) {
             throw new RefusedException(
                     ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "the records cannot be decoded now: " + GrpcStatuses.cause(away).getMessage());
+                    "the records cannot be decoded now: "
+                            + GrpcStatuses.cause(away).getMessage());
         }
     }
 }

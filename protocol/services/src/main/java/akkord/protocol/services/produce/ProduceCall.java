@@ -1,11 +1,9 @@
 package akkord.protocol.services.produce;
 
-import akkord.protocol.config.SchemaValidation;
-import akkord.protocol.services.payload.PayloadContext;
-import akkord.protocol.services.payload.SchemaEnforcer;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -28,6 +26,8 @@ import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.payload.PayloadContext;
+import akkord.protocol.services.payload.SchemaEnforcer;
 import akkord.protocol.services.topic.TopicCreation;
 import akkord.protocol.services.transaction.TransactionPosition;
 import akkord.protocol.services.transaction.TransactionsSettings;
@@ -150,7 +150,9 @@ public final class ProduceCall {
             ProduceRequest request, WritingCall call, Appender appender) {
         try {
             Acks acks = check(request);
-            return topic(request).thenCompose(topic -> validated(topic, request)).thenApply(topic -> append(topic, request, acks, call, appender));
+            return topic(request)
+                    .thenCompose(topic -> validated(topic, request))
+                    .thenApply(topic -> append(topic, request, acks, call, appender));
         } catch (RefusedException refused) {
             return CompletableFuture.failedFuture(refused);
         }

@@ -1,6 +1,5 @@
 package akkord.protocol.services.query;
 
-import akkord.protocol.services.payload.SearchDecoder;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
@@ -22,6 +21,7 @@ import akkord.protocol.search.Conditions;
 import akkord.protocol.search.Hit;
 import akkord.protocol.search.PartitionSearch;
 import akkord.protocol.search.SearchStep;
+import akkord.protocol.services.payload.SearchDecoder;
 import akkord.protocol.time.SpareTime;
 import java.io.IOException;
 import java.util.Optional;
@@ -59,7 +59,9 @@ final class LocalQuery {
         this.request = request;
         boolean decodes = request.getDecoded() && request.getContainsCount() > 0;
         this.decoder = decodes ? new SearchDecoder(context.payloads().get()) : null;
-        this.conditions = decoder == null ? QueryConditions.of(request) : QueryConditions.of(request).alsoIn(decoder);
+        this.conditions = decoder == null
+                ? QueryConditions.of(request)
+                : QueryConditions.of(request).alsoIn(decoder);
         this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
     }
 

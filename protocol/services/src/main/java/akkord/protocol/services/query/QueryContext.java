@@ -1,14 +1,14 @@
 package akkord.protocol.services.query;
 
-import akkord.protocol.services.payload.PayloadContext;
-import java.util.function.Supplier;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.payload.PayloadContext;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The dependencies of queries.

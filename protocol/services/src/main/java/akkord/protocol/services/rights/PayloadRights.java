@@ -23,7 +23,9 @@ final class PayloadRights {
 
     static DecodeRecordsRequest decode(Rights rights, DecodeRecordsRequest request) {
         requireAnySubject(rights);
-        return rights.allowsAll(READ, SUBJECT) ? request : request.toBuilder().setWithSubjects(true).build();
+        return rights.allowsAll(READ, SUBJECT)
+                ? request
+                : request.toBuilder().setWithSubjects(true).build();
     }
 
     static DecodeRecordsResponse decoded(Rights rights, DecodeRecordsResponse whole) {
@@ -32,7 +34,8 @@ final class PayloadRights {
         whole.getSubjectsMap().forEach((id, subjects) -> {
             List<String> readable = readable(rights, subjects.getNamesList());
             if (!readable.isEmpty())
-                shown.putSubjects(id, SubjectNames.newBuilder().addAllNames(readable).build());
+                shown.putSubjects(
+                        id, SubjectNames.newBuilder().addAllNames(readable).build());
         });
         for (DecodedRecord record : whole.getRecordsList()) {
             DecodedRecord.Builder copy = record.toBuilder();
@@ -48,7 +51,9 @@ final class PayloadRights {
     static EncodePayloadsRequest encode(Rights rights, EncodePayloadsRequest request) {
         if (request.hasSubject()) rights.require(READ, Resource.subject(request.getSubject()));
         else requireAnySubject(rights);
-        return rights.allowsAll(READ, SUBJECT) ? request : request.toBuilder().setWithSubjects(true).build();
+        return rights.allowsAll(READ, SUBJECT)
+                ? request
+                : request.toBuilder().setWithSubjects(true).build();
     }
 
     static EncodePayloadsResponse encoded(Rights rights, EncodePayloadsResponse whole) {

@@ -44,7 +44,8 @@ final class ValidatedBatches {
 
     void send(Call call, SentBatch batch) {
         String name = batch.to().name();
-        TopicImage topic = name == null ? null : context.metadata().image().topics().get(name);
+        TopicImage topic =
+                name == null ? null : context.metadata().image().topics().get(name);
         SchemaValidation validation = topic == null ? null : SchemaValidation.of(topic.config());
         if (topic != null && validation != null)
             await(call, batch, context.validator().validate(topic.name(), validation, batch.bytes()));

@@ -2,12 +2,12 @@ package akkord.protocol.door.http.consumer;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akkord.protocol.door.http.format.SchemaPayloads;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.consumer.ConsumerMessages.Commit;
 import akkord.protocol.door.http.consumer.ConsumerMessages.Seek;
+import akkord.protocol.door.http.format.SchemaPayloads;
 import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionRecords;

@@ -123,8 +123,7 @@ public final class ConsumerRoutes {
 
     /** The REST Proxy takes the type of any format for a body without records. */
     private static Route.Builder withBody(Route.Builder route, Schema body) {
-        return route.accepts(body, RestV2.TYPE, Json.TYPE)
-                .accepts(body, RecordFormat.mediaTypes());
+        return route.accepts(body, RestV2.TYPE, Json.TYPE).accepts(body, RecordFormat.mediaTypes());
     }
 
     private Route.Handler ask(BiFunction<HttpCall, ConsumerInstance, CompletionStage<HttpResponse>> question) {

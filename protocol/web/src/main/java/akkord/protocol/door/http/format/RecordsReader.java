@@ -1,8 +1,5 @@
 package akkord.protocol.door.http.format;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Optional;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Schema;
@@ -15,21 +12,27 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Reads the records of one body, all of them or none. A field that it does not know is refused: a misspelt value would be a tombstone. */
 public final class RecordsReader {
 
-    public static final Schema RECORDS = Schema.OBJECT.with(
-            "records",
-            Schema.arrayOf(Schema.OBJECT
-                    .optional("key", Schema.ANY)
-                    .optional("value", Schema.ANY)
-                    .optional("partition", Schema.INTEGER.orNull())
-                    .optional("timestamp", Schema.INTEGER.meaning("milliseconds since 1970"))
-                    .optional("headers", RecordFormat.HEADERS)))
-            .optional("key_schema", Schema.TEXT.orNull().meaning("registered under TOPIC-key; with avro, protobuf and jsonschema"))
+    public static final Schema RECORDS = Schema.OBJECT
+            .with(
+                    "records",
+                    Schema.arrayOf(Schema.OBJECT
+                            .optional("key", Schema.ANY)
+                            .optional("value", Schema.ANY)
+                            .optional("partition", Schema.INTEGER.orNull())
+                            .optional("timestamp", Schema.INTEGER.meaning("milliseconds since 1970"))
+                            .optional("headers", RecordFormat.HEADERS)))
+            .optional(
+                    "key_schema",
+                    Schema.TEXT.orNull().meaning("registered under TOPIC-key; with avro, protobuf and jsonschema"))
             .optional("key_schema_id", Schema.INTEGER.orNull())
             .optional("value_schema", Schema.TEXT.orNull().meaning("registered under TOPIC-value"))
             .optional("value_schema_id", Schema.INTEGER.orNull());

@@ -67,8 +67,8 @@ public record SchemaPayloads(CallerServices services) {
         requireSchema(KEY, body, posted);
         requireSchema(VALUE, body, posted);
         return schemaId(KEY, topic, format, body)
-                .thenCompose(keyId -> schemaId(VALUE, topic, format, body)
-                        .thenCompose(valueId -> encode(KEY, keyId, posted)
+                .thenCompose(
+                        keyId -> schemaId(VALUE, topic, format, body).thenCompose(valueId -> encode(KEY, keyId, posted)
                                 .thenCompose(withKeys -> encode(VALUE, valueId, withKeys))
                                 .thenApply(records -> new Encoded(records, keyId, valueId))))
                 .exceptionally(failure -> {
@@ -86,9 +86,11 @@ public record SchemaPayloads(CallerServices services) {
                             + "_schema_id");
     }
 
-    private CompletionStage<Optional<Integer>> schemaId(Part part, String topic, RecordFormat format, RecordsReader body) {
+    private CompletionStage<Optional<Integer>> schemaId(
+            Part part, String topic, RecordFormat format, RecordsReader body) {
         Optional<String> text = body.schemaText(part.name());
-        if (body.schemaId(part.name()).isPresent() || text.isEmpty()) return completedFuture(body.schemaId(part.name()));
+        if (body.schemaId(part.name()).isPresent() || text.isEmpty())
+            return completedFuture(body.schemaId(part.name()));
         return services.service(Schemas.class)
                 .register(RegisterSchemaRequest.newBuilder()
                         .setSubject(topic + "-" + part.name())
@@ -100,15 +102,16 @@ public record SchemaPayloads(CallerServices services) {
                 .thenApply(Optional::of);
     }
 
-    private CompletionStage<List<PostedRecord>> encode(Part part, Optional<Integer> schemaId, List<PostedRecord> records) {
+    private CompletionStage<List<PostedRecord>> encode(
+            Part part, Optional<Integer> schemaId, List<PostedRecord> records) {
         int[] having = IntStream.range(0, records.size())
                 .filter(index -> part.isIn().test(records.get(index).record()))
                 .toArray();
         if (schemaId.isEmpty() || having.length == 0) return completedFuture(records);
-        EncodePayloadsRequest.Builder request = EncodePayloadsRequest.newBuilder()
-                .setSchemaId(schemaId.get())
-                .setStyle(JsonStyle.JSON_STYLE_STANDARD);
-        for (int index : having) request.addJson(part.get().apply(records.get(index).record()));
+        EncodePayloadsRequest.Builder request =
+                EncodePayloadsRequest.newBuilder().setSchemaId(schemaId.get()).setStyle(JsonStyle.JSON_STYLE_STANDARD);
+        for (int index : having)
+            request.addJson(part.get().apply(records.get(index).record()));
         return services.service(Payloads.class)
                 .encode(request.build())
                 .thenApply(response -> replaced(part, records, having, response));
@@ -137,7 +140,8 @@ public record SchemaPayloads(CallerServices services) {
                 || refused.error() == SchemaError.UNAVAILABLE
                 || refused.error() == SchemaError.NOT_ENABLED) return HttpError.of(failure);
         return new HttpError(
-                refused.error() == SchemaError.INVALID_SCHEMA ? INVALID_SCHEMA : REGISTRY_REFUSED, refused.getMessage());
+                refused.error() == SchemaError.INVALID_SCHEMA ? INVALID_SCHEMA : REGISTRY_REFUSED,
+                refused.getMessage());
     }
 
     /**
@@ -145,7 +149,8 @@ public record SchemaPayloads(CallerServices services) {
      * service; the next fetch returns them again.
      */
     public CompletionStage<List<PartitionRecords>> decode(List<PartitionRecords> fetched) {
-        DecodeRecordsRequest.Builder request = DecodeRecordsRequest.newBuilder().setStyle(JsonStyle.JSON_STYLE_STANDARD);
+        DecodeRecordsRequest.Builder request =
+                DecodeRecordsRequest.newBuilder().setStyle(JsonStyle.JSON_STYLE_STANDARD);
         fetched.forEach(partition -> request.addAllRecords(partition.getRecordsList()));
         if (request.getRecordsCount() == 0) return completedFuture(fetched);
         return services.service(Payloads.class).decode(request.build()).thenApply(response -> {

@@ -3,8 +3,6 @@ package akkord.protocol.door.http.produce;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import akkord.protocol.door.http.format.SchemaPayloads;
-import akkord.protocol.door.http.format.SchemaPayloads.Encoded;
 import akka.http.javadsl.model.HttpResponse;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpCall;
@@ -17,6 +15,8 @@ import akkord.protocol.door.http.format.CloudEvent;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.format.RecordsReader;
 import akkord.protocol.door.http.format.RestV2;
+import akkord.protocol.door.http.format.SchemaPayloads;
+import akkord.protocol.door.http.format.SchemaPayloads.Encoded;
 import akkord.protocol.door.http.topic.TopicRoutes;
 import akkord.protocol.services.client.PostedRecord;
 import akkord.protocol.services.client.Publisher;
@@ -41,7 +41,8 @@ public final class ProduceRoutes {
 
     public List<Route> all() {
         return List.of(
-                post("/topics/{topic}", "Writes records to a topic").to(admitted(call -> write(call, OptionalInt.empty()))),
+                post("/topics/{topic}", "Writes records to a topic")
+                        .to(admitted(call -> write(call, OptionalInt.empty()))),
                 post(
                                 "/topics/{topic}/partitions/{partition}",
                                 "Writes records to one partition, unless they name their own")
@@ -77,7 +78,8 @@ public final class ProduceRoutes {
         List<PostedRecord> records = partition.isEmpty()
                 ? encoded.records()
                 : encoded.records().stream()
-                        .map(posted -> posted.partition().isPresent() ? posted : new PostedRecord(partition, posted.record()))
+                        .map(posted ->
+                                posted.partition().isPresent() ? posted : new PostedRecord(partition, posted.record()))
                         .toList();
         Publisher publisher = call.client().publisher();
         return publisher
@@ -97,10 +99,13 @@ public final class ProduceRoutes {
 
     private CompletionStage<Encoded> records(HttpCall call) {
         String type = call.mediaType();
-        if (type.equals(CloudEvent.BATCH_TYPE)) return plain(bodies.reader(call.body()).events());
-        if (type.equals(CloudEvent.TYPE)) return plain(bodies.reader(call.body()).event());
+        if (type.equals(CloudEvent.BATCH_TYPE))
+            return plain(bodies.reader(call.body()).events());
+        if (type.equals(CloudEvent.TYPE))
+            return plain(bodies.reader(call.body()).event());
         if (BinaryMode.isUsedBy(call.request()))
-            return plain(List.of(PostedRecord.anywhere(BinaryMode.read(call.request(), call.body()).binaryRecord())));
+            return plain(List.of(PostedRecord.anywhere(
+                    BinaryMode.read(call.request(), call.body()).binaryRecord())));
         RecordFormat format = format(type);
         RecordsReader body = bodies.reader(call.body());
         return format.hasSchema()
