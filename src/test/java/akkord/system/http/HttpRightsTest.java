@@ -3,12 +3,12 @@ package akkord.system.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
-import com.fasterxml.jackson.databind.JsonNode;
 import akkord.system.Eventually;
 import akkord.system.RunningNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -177,12 +177,18 @@ class HttpRightsTest {
     @Test
     void decodingAndEncodingNeedTheRightToReadASubjectOfTheSchema(@TempDir Path folder) throws IOException {
         Http reader = user("decoder");
-        String password = Files.writeString(folder.resolve("password"), PASSWORD).toString();
+        String password =
+                Files.writeString(folder.resolve("password"), PASSWORD).toString();
         node.run("acl", "allow", "decoder", "read", "--subject", "open", "--user", "admin", "--password-file", password)
                 .succeeded();
-        int open = admin.post("/subjects/open/versions", "{'schema':'\\'boolean\\''}").succeeded().path("id").asInt();
-        byte[] value = ByteBuffer.allocate(6).put((byte) 0).putInt(open).put((byte) 1).array();
-        String records = "{'records':[{'key':'AAAAAAEA','value':'" + Base64.getEncoder().encodeToString(value) + "'}]}";
+        int open = admin.post("/subjects/open/versions", "{'schema':'\\'boolean\\''}")
+                .succeeded()
+                .path("id")
+                .asInt();
+        byte[] value =
+                ByteBuffer.allocate(6).put((byte) 0).putInt(open).put((byte) 1).array();
+        String records =
+                "{'records':[{'key':'AAAAAAEA','value':'" + Base64.getEncoder().encodeToString(value) + "'}]}";
 
         JsonNode decoded = reader.post("/console/api/Payloads/Decode", records).succeeded();
 
@@ -190,8 +196,10 @@ class HttpRightsTest {
         assertThat(decoded.at("/records/0/key/error").asText()).contains("READ on a subject that has schema 1");
         assertThat(decoded.toString()).doesNotContain(SECRET);
         reader.post("/console/api/Payloads/Encode", "{'schemaId':" + open + "}").succeeded();
-        reader.post("/console/api/Payloads/Encode", "{'schemaId':1}").refused(40301, "READ on a subject that has schema 1");
-        reader.post("/console/api/Payloads/Encode", "{'subject':'" + SECRET + "'}").refused(40301, "READ on subject " + SECRET);
+        reader.post("/console/api/Payloads/Encode", "{'schemaId':1}")
+                .refused(40301, "READ on a subject that has schema 1");
+        reader.post("/console/api/Payloads/Encode", "{'subject':'" + SECRET + "'}")
+                .refused(40301, "READ on subject " + SECRET);
     }
 
     @Test

@@ -52,7 +52,7 @@ class AvroPairsTest {
             else incompatible++;
             for (int i = 0; isCompatible && i < 10; i++)
                 new GenericDatumReader<>(written, read)
-                        .read(null, DecoderFactory.get().binaryDecoder(bytes(written), null));
+                        .read(null, DecoderFactory.get().binaryDecoder(padded(bytes(written)), null));
         }
         assertThat(List.of(compatible, incompatible)).allMatch(count -> count > 100);
     }
@@ -76,6 +76,11 @@ class AvroPairsTest {
                         () -> type.check(ByteBuffer.wrap(Arrays.copyOf(bytes, random.nextInt(bytes.length)))),
                         "truncated");
         }
+    }
+
+    /** The library estimates a collection's size by the reader's types, and refuses ints that are read as doubles at the end. */
+    private static byte[] padded(byte[] record) {
+        return Arrays.copyOf(record, record.length + 1000);
     }
 
     private static String record(Choices choices, String name, int depth) {

@@ -52,6 +52,9 @@ public final class AvroSchema implements ParsedSchema {
         } catch (InvalidSchemaException circular) {
             throw circular;
         } catch (RuntimeException invalid) {
+            if (reason(invalid).contains("UnresolvedSchema"))
+                throw new InvalidSchemaException("The Avro schema " + excerpt(document.toString())
+                        + " names a type that is neither defined nor among its references.");
             // The library reports some faults as NullPointerException or IllegalArgumentException.
             throw new InvalidSchemaException("The Avro schema is invalid: " + reason(invalid));
         }
@@ -66,7 +69,10 @@ public final class AvroSchema implements ParsedSchema {
     }
 
     private static String reason(RuntimeException invalid) {
-        String message = String.valueOf(invalid.getMessage()).replace("org.apache.avro.compiler.", "");
+        return excerpt(String.valueOf(invalid.getMessage()).replace("org.apache.avro.compiler.", ""));
+    }
+
+    private static String excerpt(String message) {
         return message.length() > 500 ? message.substring(0, 500) + "..." : message;
     }
 

@@ -1,7 +1,5 @@
 package akkord.protocol.services.node;
 
-import akkord.protocol.grpc.v1.Payloads;
-import akkord.protocol.services.payload.PayloadsService;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -17,6 +15,7 @@ import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
@@ -61,6 +60,7 @@ import akkord.protocol.services.group.GroupsService;
 import akkord.protocol.services.monitor.MonitorContext;
 import akkord.protocol.services.monitor.MonitorService;
 import akkord.protocol.services.monitor.MonitorSettings;
+import akkord.protocol.services.payload.PayloadsService;
 import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;

@@ -1,7 +1,5 @@
 package akkord.protocol.door.grpc;
 
-import akkord.protocol.grpc.v1.Payloads;
-import akkord.protocol.grpc.v1.PayloadsHandlerFactory;
 import akkord.protocol.grpc.health.v1.Health;
 import akkord.protocol.grpc.health.v1.HealthHandlerFactory;
 import akkord.protocol.grpc.v1.Backups;
@@ -20,6 +18,8 @@ import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.GroupsHandlerFactory;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorHandlerFactory;
+import akkord.protocol.grpc.v1.Payloads;
+import akkord.protocol.grpc.v1.PayloadsHandlerFactory;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.PeersHandlerFactory;
 import akkord.protocol.grpc.v1.Producer;

@@ -49,7 +49,8 @@ class ValidatedBatchesTest {
     private final MemoryBudget memory = MemoryBudget.unlimited();
     private final List<CompletableFuture<Optional<NotAppended>>> checks = new ArrayList<>();
     private Map<String, String> settings = VALIDATED;
-    private final EmbeddedConnection client = new EmbeddedConnection(new RequestTable(context(), Duration.ofSeconds(1)));
+    private final EmbeddedConnection client =
+            new EmbeddedConnection(new RequestTable(context(), Duration.ofSeconds(1)));
 
     @AfterEach
     void close() {
@@ -78,10 +79,17 @@ class ValidatedBatchesTest {
         ByteBuf request = produce(0, 1);
         assertThat(memory.held(Pool.KAFKA_IN_FLIGHT)).isPositive();
 
-        end(0, Optional.of(new NotAppended(new Refusal(ErrorCode.INVALID_RECORD, "bad"), List.of(new RecordFault(7, "why")))));
+        end(
+                0,
+                Optional.of(new NotAppended(
+                        new Refusal(ErrorCode.INVALID_RECORD, "bad"), List.of(new RecordFault(7, "why")))));
 
         PartitionProduceResponse slot = client.answer(ApiKeys.PRODUCE, VERSION, new ProduceResponseData())
-                .responses().iterator().next().partitionResponses().get(0);
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0);
         assertThat(slot.errorCode()).isEqualTo(Errors.INVALID_RECORD.code());
         assertThat(slot.recordErrors()).singleElement().matches(error -> error.batchIndex() == 7);
         assertThat(appended(0)).isEmpty();
@@ -100,9 +108,11 @@ class ValidatedBatchesTest {
 
     private ByteBuf produce(int partition, long timestamp) {
         TopicProduceData topic = new TopicProduceData().setName(FaultyNode.TOPIC);
-        topic.partitionData().add(new PartitionProduceData()
-                .setIndex(partition)
-                .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(timestamp, new byte[1]))));
+        topic.partitionData()
+                .add(new PartitionProduceData()
+                        .setIndex(partition)
+                        .setRecords(
+                                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(timestamp, new byte[1]))));
         ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(10_000);
         request.topicData().add(topic);
         ByteBuf bytes = EmbeddedConnection.request(ApiKeys.PRODUCE, VERSION, 1, request);
@@ -134,18 +144,35 @@ class ValidatedBatchesTest {
             return checks.get(checks.size() - 1);
         };
         MetadataCache metadata = (MetadataCache) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {MetadataCache.class}, (self, method, arguments) -> image());
-        return FaultyNode.as(KafkaDoorContext.class, Map.of(
-                "nodeId", usual.nodeId(),
-                "partitions", usual.partitions(),
-                "settings", usual.settings(),
-                "metadata", metadata,
-                "memory", memory,
-                "validator", validator));
+                getClass().getClassLoader(),
+                new Class<?>[] {MetadataCache.class},
+                (self, method, arguments) -> image());
+        return FaultyNode.as(
+                KafkaDoorContext.class,
+                Map.of(
+                        "nodeId",
+                        usual.nodeId(),
+                        "partitions",
+                        usual.partitions(),
+                        "settings",
+                        usual.settings(),
+                        "metadata",
+                        metadata,
+                        "memory",
+                        memory,
+                        "validator",
+                        validator));
     }
 
     private MetadataImage image() {
-        return MetadataImage.of(1, "cluster", FaultyNode.SELF, node.image.nodes(),
-                Map.of(FaultyNode.TOPIC, node.image.topics().get(FaultyNode.TOPIC).withConfig(settings)), Map.of());
+        return MetadataImage.of(
+                1,
+                "cluster",
+                FaultyNode.SELF,
+                node.image.nodes(),
+                Map.of(
+                        FaultyNode.TOPIC,
+                        node.image.topics().get(FaultyNode.TOPIC).withConfig(settings)),
+                Map.of());
     }
 }
