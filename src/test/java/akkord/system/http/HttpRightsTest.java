@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.Eventually;
 import akkord.system.RunningNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -173,6 +175,34 @@ class HttpRightsTest {
                 .isOne();
         assertThat(new RestConsumer(admin, "/consumers/" + SECRET + "/instances/" + SECRET).partitions())
                 .isOne();
+    }
+
+    @Test
+    void decodingAndEncodingNeedTheRightToReadASubjectOfTheSchema(@TempDir Path folder) throws IOException {
+        Http reader = user("decoder");
+        String password =
+                Files.writeString(folder.resolve("password"), PASSWORD).toString();
+        node.run("acl", "allow", "decoder", "read", "--subject", "open", "--user", "admin", "--password-file", password)
+                .succeeded();
+        int open = admin.post("/subjects/open/versions", "{'schema':'\\'boolean\\''}")
+                .succeeded()
+                .path("id")
+                .asInt();
+        byte[] value =
+                ByteBuffer.allocate(6).put((byte) 0).putInt(open).put((byte) 1).array();
+        String records =
+                "{'records':[{'key':'AAAAAAEA','value':'" + Base64.getEncoder().encodeToString(value) + "'}]}";
+
+        JsonNode decoded = reader.post("/console/api/Payloads/Decode", records).succeeded();
+
+        assertThat(decoded.at("/records/0/value/json").asText()).isEqualTo("true");
+        assertThat(decoded.at("/records/0/key/error").asText()).contains("READ on a subject that has schema 1");
+        assertThat(decoded.toString()).doesNotContain(SECRET);
+        reader.post("/console/api/Payloads/Encode", "{'schemaId':" + open + "}").succeeded();
+        reader.post("/console/api/Payloads/Encode", "{'schemaId':1}")
+                .refused(40301, "READ on a subject that has schema 1");
+        reader.post("/console/api/Payloads/Encode", "{'subject':'" + SECRET + "'}")
+                .refused(40301, "READ on subject " + SECRET);
     }
 
     @Test

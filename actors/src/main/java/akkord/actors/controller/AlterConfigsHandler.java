@@ -7,6 +7,7 @@ import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
 import akkord.protocol.config.GroupConfigSchema;
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
@@ -113,6 +114,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (topic == null) throw refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic " + name);
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
+            if (SchemaValidation.isNamedIn(settings))
+                refuseIfInvalid(Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()));
             refuseIfInvalid(TopicConfigSchema.validate(settings));
             QueueTopics.check(state, name, topic.partitions().size(), settings);
             RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());

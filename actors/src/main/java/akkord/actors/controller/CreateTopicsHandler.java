@@ -3,6 +3,7 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
@@ -11,6 +12,7 @@ import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
@@ -70,6 +72,10 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
         }
 
         TopicImage create(NewTopic topic) {
+            if (SchemaValidation.isNamedIn(topic.config()))
+                Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()).ifPresent(refusal -> {
+                    throw new RefusedException(refusal);
+                });
             checkName(topic);
             TopicConfigSchema.validate(topic.config()).ifPresent(refusal -> {
                 throw new RefusedException(refusal);

@@ -1,5 +1,6 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BackupContents;
@@ -134,7 +135,7 @@ public final class Restore {
                         creation(topic)
                                 .removeConfig(QueueConfig.KEY)
                                 .putAllConfig(WHILE_FILLED)
-                                .build());
+                                .build());                node.call(Methods.CREATE_TOPIC, whileFilled(topic));
                 created.add(topic.getName());
             }
             fill(listener);
@@ -169,6 +170,13 @@ public final class Restore {
                 RestoreSettingsRequest.newBuilder()
                         .putAllConfig(contents.getConfigMap())
                         .build());
+    }
+
+    /** Without schema validation, which records from before it was set may fail. */
+    private static CreateTopicRequest whileFilled(BackupTopic topic) {
+        CreateTopicRequest.Builder creation = creation(topic).putAllConfig(WHILE_FILLED);
+        SchemaValidation.SETTINGS.forEach(creation::removeConfig);
+        return creation.build();
     }
 
     private static CreateTopicRequest.Builder creation(BackupTopic topic) {

@@ -16,6 +16,7 @@ import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
@@ -65,6 +66,7 @@ import akkord.protocol.services.group.GroupsService;
 import akkord.protocol.services.monitor.MonitorContext;
 import akkord.protocol.services.monitor.MonitorService;
 import akkord.protocol.services.monitor.MonitorSettings;
+import akkord.protocol.services.payload.PayloadsService;
 import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;
@@ -154,6 +156,7 @@ public final class NodeServices {
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
+                new Service<>(Payloads.name, Payloads.class, new PayloadsService(context.payloads(system))),
                 new Service<>(Query.name, Query.class, query),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
@@ -447,6 +450,7 @@ public final class NodeServices {
                 context.metadata(),
                 leaders::query,
                 RemoteFetch::failure,
+                context.payloads(system),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),
                 QuerySettings.from(system.settings().config().getConfig("akkord.grpc"))));
     }
@@ -460,6 +464,7 @@ public final class NodeServices {
                 new TopicConfigs(context.settings()),
                 new ProducerIds(context.nodeId(), context.controller()),
                 context.peers(system),
+                context.payloads(system),
                 settings.produce());
     }
 }

@@ -18,6 +18,8 @@ import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.GroupsHandlerFactory;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorHandlerFactory;
+import akkord.protocol.grpc.v1.Payloads;
+import akkord.protocol.grpc.v1.PayloadsHandlerFactory;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.PeersHandlerFactory;
 import akkord.protocol.grpc.v1.Producer;
@@ -46,6 +48,7 @@ final class GrpcServices {
             new ServiceRow<>(Producer.description, Producer.class, ProducerHandlerFactory::create),
             new ServiceRow<>(Fetch.description, Fetch.class, FetchHandlerFactory::create),
             new ServiceRow<>(Query.description, Query.class, QueryHandlerFactory::create),
+            new ServiceRow<>(Payloads.description, Payloads.class, PayloadsHandlerFactory::create),
             new ServiceRow<>(Topics.description, Topics.class, TopicsHandlerFactory::create),
             new ServiceRow<>(Monitor.description, Monitor.class, MonitorHandlerFactory::create),
             new ServiceRow<>(Schemas.description, Schemas.class, SchemasHandlerFactory::create),
