@@ -1,0 +1,207 @@
+package akkord.persistence.store;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/**
+ * Objects in an S3 bucket. An object is written by one request with Content-MD5, so the store verifies it and no multipart upload
+ * can be left over. Only sockets have timeouts: the SDK's own interrupt the thread, which would close the log file that it reads.
+ */
+final class S3Store implements ObjectStore {
+
+    private static final String TRUST_STORE = "javax.net.ssl.trustStore";
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final Set<Integer> MISCONFIGURED = Set.of(301, 400, 401, 403, 404);
+    /** Error codes with status 400 that are no fault of the settings. */
+    private static final Set<String> TRANSIENT = Set.of("RequestTimeout", "BadDigest", "IncompleteBody");
+
+    private final S3Client client;
+    private final String bucket;
+    private final String prefix;
+
+    private S3Store(S3Client client, StoreSettings settings) {
+        this.client = client;
+        this.bucket = settings.bucket();
+        this.prefix = settings.prefix();
+    }
+
+    static ObjectStore open(StoreSettings settings) throws StoreException {
+        // Nodes start without the JDK's certificate authorities to save time. The SDK needs them, also to get
+        // credentials.
+        if ("NONE".equals(System.getProperty(TRUST_STORE))) System.clearProperty(TRUST_STORE);
+        S3ClientBuilder builder = S3Client.builder()
+                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .connectionTimeout(settings.timeout())
+                        .socketTimeout(settings.timeout()))
+                // Many stores refuse the SDK's newer checksums and its chunked encoding.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));
+        if (!settings.accessKeyId().isEmpty())
+            builder.credentialsProvider(StaticCredentialsProvider.create(
+                    AwsBasicCredentials.create(settings.accessKeyId(), settings.secretAccessKey())));
+        try {
+            if (!settings.endpoint().isEmpty())
+                builder.endpointOverride(URI.create(settings.endpoint()))
+                        .forcePathStyle(true)
+                        .region(Region.US_EAST_1);
+            if (!settings.region().isEmpty()) builder.region(Region.of(settings.region()));
+            return new S3Store(builder.build(), settings);
+        } catch (SdkException | IllegalArgumentException unusable) {
+            throw new StoreException(
+                    StoreException.Kind.MISCONFIGURED,
+                    "check akkord.store.region and akkord.store.endpoint: " + unusable.getMessage(),
+                    unusable);
+        }
+    }
+
+    private interface Request<T> {
+        T send() throws IOException;
+    }
+
+    private <T> T send(String what, String key, Request<T> request) throws StoreException {
+        String failed = "cannot " + what + " " + nameOf(key) + ": ";
+        try {
+            return request.send();
+        } catch (S3Exception refused) {
+            String code = refused.awsErrorDetails() == null
+                    ? ""
+                    : String.valueOf(refused.awsErrorDetails().errorCode());
+            if (code.equals("NoSuchKey")) throw StoreException.missing(nameOf(key));
+            boolean isLasting = MISCONFIGURED.contains(refused.statusCode()) && !TRANSIENT.contains(code);
+            throw new StoreException(
+                    isLasting ? StoreException.Kind.MISCONFIGURED : StoreException.Kind.UNAVAILABLE,
+                    failed + "the store answers " + refused.statusCode() + " " + code
+                            + advice(refused.statusCode(), code),
+                    refused);
+        } catch (SdkException | IOException | UncheckedIOException unanswered) {
+            throw new StoreException(StoreException.Kind.UNAVAILABLE, failed + unanswered.getMessage(), unanswered);
+        }
+    }
+
+    private static String advice(int status, String code) {
+        if (code.equals("NoSuchBucket")) return "; create the bucket, or correct akkord.store.bucket";
+        if (status == 401 || status == 403) return "; check the access keys and their permissions for the bucket";
+        if (status == 301 || code.equals("AuthorizationHeaderMalformed")) return "; check akkord.store.region";
+        return "";
+    }
+
+    @Override
+    public void put(String key, Content content) throws IOException {
+        String md5 = Base64.getEncoder().encodeToString(content.md5());
+        RequestBody body = RequestBody.fromContentProvider(content::open, content.length(), "application/octet-stream");
+        send(
+                "write",
+                key,
+                () -> client.putObject(
+                        put -> put.bucket(bucket).key(prefix + key).contentMD5(md5), body));
+    }
+
+    @Override
+    public byte[] get(String key, long position, int length) throws IOException {
+        String range = "bytes=" + position + "-" + (position + length - 1);
+        return send("read", key, () -> {
+            try (var in =
+                    client.getObject(get -> get.bucket(bucket).key(prefix + key).range(range))) {
+                Long available = in.response().contentLength();
+                if (available == null) return in.readNBytes(length);
+                byte[] bytes = new byte[(int) Math.min(length, available)];
+                if (in.readNBytes(bytes, 0, bytes.length) < bytes.length)
+                    throw new EOFException("the response ended early");
+                return bytes;
+            } catch (S3Exception refused) {
+                if (refused.statusCode() == RANGE_NOT_SATISFIABLE) return new byte[0];
+                throw refused;
+            }
+        });
+    }
+
+    @Override
+    public void copy(String fromKey, String toKey) throws IOException {
+        send(
+                "copy",
+                fromKey,
+                () -> client.copyObject(copy -> copy.sourceBucket(bucket)
+                        .sourceKey(prefix + fromKey)
+                        .destinationBucket(bucket)
+                        .destinationKey(prefix + toKey)));
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+        send(
+                "delete",
+                key,
+                () -> client.deleteObject(delete -> delete.bucket(bucket).key(prefix + key)));
+    }
+
+    @Override
+    public void list(String folder, Visitor visitor) throws IOException {
+        String token = null;
+        do {
+            ListObjectsV2Response page = page(folder, null, token);
+            for (S3Object object : page.contents()) visitor.visit(object.key().substring(prefix.length()));
+            token = nextToken(page);
+        } while (token != null);
+    }
+
+    @Override
+    public List<String> folders(String folder) throws IOException {
+        List<String> names = new ArrayList<>();
+        int from = prefix.length() + folder.length();
+        String token = null;
+        do {
+            ListObjectsV2Response page = page(folder, "/", token);
+            page.commonPrefixes()
+                    .forEach(common -> names.add(
+                            common.prefix().substring(from, common.prefix().length() - 1)));
+            token = nextToken(page);
+        } while (token != null);
+        return names;
+    }
+
+    private ListObjectsV2Response page(String folder, @Nullable String delimiter, @Nullable String token)
+            throws IOException {
+        return send(
+                "list",
+                folder,
+                () -> client.listObjectsV2(list -> list.bucket(bucket)
+                        .prefix(prefix + folder)
+                        .delimiter(delimiter)
+                        .continuationToken(token)));
+    }
+
+    private static @Nullable String nextToken(ListObjectsV2Response page) {
+        return Boolean.TRUE.equals(page.isTruncated()) ? page.nextContinuationToken() : null;
+    }
+
+    @Override
+    public String nameOf(String key) {
+        return "s3://" + bucket + "/" + prefix + key;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,62 @@
+package akkord.persistence.store;
+
+import com.typesafe.config.Config;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Where the object store is: a part of the block {@code akkord.store}, explained in {@code reference.conf}. Empty texts are unset. */
+public record StoreSettings(
+        String folder,
+        String bucket,
+        String prefix,
+        String endpoint,
+        String region,
+        String accessKeyId,
+        String secretAccessKey,
+        Duration timeout) {
+
+    /**
+     * @param config the whole configuration of the node
+     * @throws IllegalArgumentException the settings contradict each other
+     */
+    public static StoreSettings from(Config config) {
+        Config store = config.getConfig("akkord.store");
+        return new StoreSettings(
+                store.getString("folder"),
+                store.getString("bucket"),
+                store.getString("prefix"),
+                store.getString("endpoint"),
+                store.getString("region"),
+                store.getString("access-key-id"),
+                store.getString("secret-access-key"),
+                store.getDuration("timeout"));
+    }
+
+    public StoreSettings {
+        if (!folder.isEmpty() && !bucket.isEmpty())
+            throw new IllegalArgumentException("akkord.store.folder and akkord.store.bucket are both set: choose one");
+        if (accessKeyId.isEmpty() != secretAccessKey.isEmpty())
+            throw new IllegalArgumentException(
+                    "set both akkord.store.access-key-id and akkord.store.secret-access-key, or neither");
+        if (!endpoint.isEmpty() && !endpoint.matches("https?://[^/\\s]+.*"))
+            throw new IllegalArgumentException("akkord.store.endpoint is \"" + endpoint
+                    + "\", expected a URL that begins with http:// or https://");
+        if (!prefix.isEmpty() && !prefix.endsWith("/")) prefix += "/";
+    }
+
+    public boolean isConfigured() {
+        return !folder.isEmpty() || !bucket.isEmpty();
+    }
+
+    /** Sends no request. Without a folder or bucket, every call of the result fails and says so. */
+    public ObjectStore open() throws StoreException {
+        if (!bucket.isEmpty()) return S3Store.open(this);
+        return folder.isEmpty() ? new AbsentStore() : new FolderStore(Path.of(folder), prefix);
+    }
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return bucket.isEmpty() ? "the folder " + folder : "the bucket " + bucket;
+    }
+}
