@@ -39,6 +39,7 @@ class LayeringTest {
         "akkord.persistence.log.producers..",
         "akkord.persistence.log.compaction..",
         "akkord.persistence.log.scrub..",
+        "akkord.persistence.tier.core..",
         "akkord.protocol.domain..",
         "akkord.protocol.producer..",
         "akkord.protocol.metadata.."

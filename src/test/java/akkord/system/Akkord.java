@@ -102,6 +102,8 @@ public final class Akkord {
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().remove("AKKORD_SERVER");
+        // The AWS SDK must never ask the machine's metadata address for keys or a region.
+        builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         // The build's own JVM options are not the command's.
         builder.environment().remove("JAVA_TOOL_OPTIONS");
         if (!IN_A_SOAK) addJvmOptions(builder, SHORT_LIVED);

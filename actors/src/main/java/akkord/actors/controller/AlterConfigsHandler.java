@@ -7,6 +7,7 @@ import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
 import akkord.protocol.config.GroupConfigSchema;
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
@@ -66,6 +67,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
      */
     private static Optional<Feature> featureOf(String setting) {
         if (BrokerBalanceKeys.has(setting)) return Optional.of(Feature.BALANCE);
+        if (setting.startsWith("remote.log.")) return Optional.of(Feature.TIERED_STORAGE);
         if (setting.startsWith("group.streams.")) return Optional.of(Feature.STREAMS_GROUPS);
         if (setting.startsWith("replica.alter.log.dirs.")) return Optional.of(Feature.FOLDER_THROTTLE);
         return Optional.empty();
@@ -114,6 +116,9 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
             refuseIfInvalid(TopicConfigSchema.validate(settings));
+            refuseIfInvalid(TieredTopics.validate(topic.config(), settings, rules.settings()));
+            if (TieredTopics.isEnabled(settings))
+                refuseIfInvalid(Feature.TIERED_STORAGE.refusalAt(state.featureLevel()));
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
         }

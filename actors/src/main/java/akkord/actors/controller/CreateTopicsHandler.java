@@ -3,6 +3,7 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
@@ -11,12 +12,14 @@ import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Creates topics: names, counts, replicas and settings as Kafka checks them. */
@@ -71,9 +74,14 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
 
         TopicImage create(NewTopic topic) {
             checkName(topic);
-            TopicConfigSchema.validate(topic.config()).ifPresent(refusal -> {
-                throw new RefusedException(refusal);
-            });
+            TopicConfigSchema.validate(topic.config())
+                    .or(() -> TieredTopics.validate(Map.of(), topic.config(), rules.settings()))
+                    .or(() -> TieredTopics.isEnabled(topic.config())
+                            ? Feature.TIERED_STORAGE.refusalAt(state.featureLevel())
+                            : Optional.empty())
+                    .ifPresent(refusal -> {
+                        throw new RefusedException(refusal);
+                    });
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);
             Set<Integer> live = state.liveNodes();
             List<PartitionImage> partitions = replicas.stream()

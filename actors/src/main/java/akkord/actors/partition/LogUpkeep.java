@@ -22,8 +22,10 @@ final class LogUpkeep {
 
     private final Replica replica;
     private final ReplicaLog log;
+    private final TierUpkeep tiers;
 
-    LogUpkeep(Replica replica, ReplicaLog log) {
+    LogUpkeep(Replica replica, ReplicaLog log, TierUpkeep tiers) {
+        this.tiers = tiers;
         this.replica = replica;
         this.log = log;
     }
@@ -62,7 +64,10 @@ final class LogUpkeep {
     void deleteRecords(DeleteRecords delete, TopicSettings settings) {
         long before = delete.beforeOffset() == -1 ? replica.state().highWatermark() : delete.beforeOffset();
         Refusal why = refuseDelete(before, settings);
-        if (why == null) why = deleteBelow(before, delete);
+        ReplicaTier.Term term = replica.tier.term();
+        if (why == null && term != null)
+            tiers.deleteRecords(term, new DeleteRecords(before, delete.deadlineMillis(), delete.replyTo()));
+        else if (why == null) why = deleteBelow(before, delete);
         if (why != null) Replies.send(delete.replyTo(), new DeleteRecordsResult(log.logStartOffset(), why));
     }
 

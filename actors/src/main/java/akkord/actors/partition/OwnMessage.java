@@ -4,11 +4,16 @@ import akkord.actors.partition.append.JoiningProducers;
 import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.Preparation;
 import akkord.actors.partition.storage.LogTurn;
+import akkord.persistence.log.producers.ProducerSnapshot;
+import akkord.persistence.tier.RemoteLog;
+import akkord.persistence.tier.TieredLog;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.FetchPosition;
+import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionMessage;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +106,24 @@ sealed interface OwnMessage extends PartitionMessage.Internal {
 
     /** A background thread needs the actor to run a step on the log. */
     record Background(LogTurn<?> turn) implements OwnMessage {}
+
+    /** News for a tiered partition. Those with a {@code log} are for the leader epoch that has it. See {@link Tiers.Leader}. */
+    sealed interface Tier extends OwnMessage {
+
+        record CatalogChanged(TieredLog log, RemoteLog remote, long localStartOffset) implements Tier {}
+
+        record ContinueAt(
+                TieredLog log, long logEndOffset, long offset, ProducerSnapshot producers, CompletableFuture<Void> done)
+                implements Tier {}
+
+        record Reopen(TieredLog log) implements Tier {}
+
+        /** A request to delete records may have timed out. */
+        record DeletionTimeout() implements Tier {}
+
+        /** A follower has the producer state for the offset at which its log must restart. */
+        record ProducersLoaded(PartitionCommand.OutOfRange range, ProducerSnapshot producers) implements Tier {}
+    }
 
     /** The node's default settings have changed. */
     enum SettingsChanged implements OwnMessage {

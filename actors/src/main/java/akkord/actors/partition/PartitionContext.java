@@ -3,6 +3,7 @@ package akkord.actors.partition;
 import akkord.actors.partition.replication.LostRecords;
 import akkord.actors.partition.replication.Replication;
 import akkord.actors.partition.storage.ReplicaLogs;
+import akkord.actors.tier.Tiers;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.event.ClusterEvents;
@@ -28,7 +29,34 @@ public record PartitionContext(
         Clock clock,
         Replication replication,
         LostRecords lostRecords,
-        Supplier<TransactionAccess> transactions) {
+        Supplier<TransactionAccess> transactions,
+        Tiers tiers) {
+
+    /** For a node without tiered storage. */
+    public PartitionContext(
+            int nodeId,
+            ReplicaLogs logs,
+            LiveSettings brokerSettings,
+            PartitionSettings settings,
+            PartitionRegistry registry,
+            ClusterEvents events,
+            Clock clock,
+            Replication replication,
+            LostRecords lostRecords,
+            Supplier<TransactionAccess> transactions) {
+        this(
+                nodeId,
+                logs,
+                brokerSettings,
+                settings,
+                registry,
+                events,
+                clock,
+                replication,
+                lostRecords,
+                transactions,
+                Tiers.NONE);
+    }
 
     /** For a standalone node, without replication or transactions. */
     public PartitionContext(

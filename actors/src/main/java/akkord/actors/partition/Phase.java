@@ -62,7 +62,7 @@ abstract class Phase extends AbstractBehavior<PartitionMessage> {
                 .onMessage(FollowerFetched.class, fetched -> onReplicaEvent(event(fetched)))
                 .onMessage(CutOff.class, news -> onReplicaEvent(new ReplicaEvent.CutOff(news.cutOff())))
                 .onMessage(Diverged.class, this::onDiverged)
-                .onMessage(OutOfRange.class, range -> onReplicaEvent(event(range)))
+                .onMessage(OutOfRange.class, this::onOutOfRange)
                 .onMessage(FollowFailed.class, this::onFollowFailed)
                 .onMessage(OwnMessage.FollowAgain.class, this::onFollowAgain)
                 .onMessage(OwnMessage.IsrAnswered.class, this::onIsrAnswered)
@@ -72,6 +72,7 @@ abstract class Phase extends AbstractBehavior<PartitionMessage> {
                 .onMessage(OwnMessage.Sweep.class, this::onSweep)
                 .onMessage(OwnMessage.Background.class, background -> onBackground(background.turn()))
                 .onMessage(OwnMessage.SettingsChanged.class, changed -> onSettingsChanged())
+                .onMessage(OwnMessage.Tier.class, this::onTier)
                 .onMessage(Assign.class, this::onAssign)
                 .onMessage(DeleteRecords.class, this::onDeleteRecords)
                 .onMessage(EndTransaction.class, this::onEndTransaction)
@@ -123,8 +124,13 @@ abstract class Phase extends AbstractBehavior<PartitionMessage> {
                 fetched.compaction());
     }
 
-    private static ReplicaEvent event(OutOfRange range) {
-        return new ReplicaEvent.OutOfRange(range.position(), range.leaderLogStartOffset());
+    Behavior<PartitionMessage> onOutOfRange(OutOfRange range) {
+        return this;
+    }
+
+    /** Ignored: the leader epoch or the fetch that it is for has ended. */
+    Behavior<PartitionMessage> onTier(OwnMessage.Tier message) {
+        return this;
     }
 
     /** Releases the records unused. */

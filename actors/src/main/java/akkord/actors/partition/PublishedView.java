@@ -3,10 +3,11 @@ package akkord.actors.partition;
 import akka.actor.typed.ActorRef;
 import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaState;
-import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.LeaderLease;
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.partition.PartitionView;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class PublishedView {
     }
 
     /** @param log null while it is closed */
-    void publish(ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable ReplicaLog log) {
+    void publish(ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable LogReader log) {
         handle.publish(view(core, lastStableOffset, topicId, log), core.state().highWatermarkToKeep());
     }
 
@@ -37,7 +38,11 @@ final class PublishedView {
                 core.compaction().own(), core.compaction().all());
     }
 
-    private PartitionView view(ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable ReplicaLog log) {
+    LocalPartition partition() {
+        return handle;
+    }
+
+    private PartitionView view(ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable LogReader log) {
         ReplicaState state = core.state();
         if (state.leads()) lastLedEpoch = state.leaderEpoch();
         return new PartitionView(
@@ -49,11 +54,14 @@ final class PublishedView {
                 lastLedEpoch,
                 core.epochStartOffset(),
                 state.offlineReason(),
+                log != null && log.isTiered()
+                        ? Math.min(log.logStartOffset(), state.logStartOffset())
+                        : state.logStartOffset(),
                 state.logStartOffset(),
                 state.highWatermark(),
                 lastStableOffset,
                 state.logEndOffset(),
-                log == null ? null : log.reader());
+                log);
     }
 
     /** See {@link LeaderLease#confirms}. */

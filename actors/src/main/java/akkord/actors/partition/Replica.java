@@ -20,6 +20,7 @@ import akkord.actors.partition.fetch.WaitingReaders;
 import akkord.actors.partition.replication.Assignment;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.PartitionMessage;
@@ -39,6 +40,7 @@ final class Replica {
     final Assignment assignment = new Assignment();
     final CurrentLog log;
     final PublishedView view;
+    final ReplicaTier tier;
     final UnwrittenAppends unwritten;
     final WaitingReaders readers;
     final ControllerRequests controller;
@@ -53,6 +55,7 @@ final class Replica {
         this.core = newCore(context, partition);
         this.log = new CurrentLog(context.logs(), partition, actor.getSelf()::tell);
         this.view = new PublishedView(partition, context.registry(), actor.getSelf(), core);
+        this.tier = new ReplicaTier(context, actor.getSelf());
         this.unwritten = new UnwrittenAppends(context.settings());
         this.readers = new WaitingReaders(context.settings().fetchWaitersMax());
         this.controller = new ControllerRequests(context, partition, assignment, actor.getSelf());
@@ -141,7 +144,10 @@ final class Replica {
     }
 
     void publish() {
-        view.publish(core, lastStableOffset(), assignment.topicId(), log.get());
+        TopicId topicId = assignment.topicId();
+        view.publish(
+                core, lastStableOffset(), topicId, tier.reader(core.state(), topicId, view.partition(), log.get()));
+        tier.published();
     }
 
     private void run(ReplicaEffect effect) {

@@ -12,6 +12,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.Append;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;
@@ -40,6 +41,7 @@ final class Serving extends Phase {
     private final AppendIntake appends;
     private final Follower follower;
     private final LogUpkeep upkeep;
+    private final TierUpkeep tiers;
     private final LogRelocation relocation;
     private TopicSettings settings;
 
@@ -49,7 +51,8 @@ final class Serving extends Phase {
         this.settings = settings;
         this.appends = new AppendIntake(replica, lifecycle.space, log, settings);
         this.follower = new Follower(replica, lifecycle.space, lifecycle.repair, log);
-        this.upkeep = new LogUpkeep(replica, log);
+        this.tiers = new TierUpkeep(replica, log);
+        this.upkeep = new LogUpkeep(replica, log, tiers);
         this.relocation = new LogRelocation(replica, log);
     }
 
@@ -57,6 +60,7 @@ final class Serving extends Phase {
 
     @Override
     Behavior<PartitionMessage> onAppend(Append append) {
+        if (tiers.refusalOfWrite() != null) return super.onAppend(append);
         try {
             appends.take(append);
             return this;
@@ -87,6 +91,7 @@ final class Serving extends Phase {
 
     @Override
     Behavior<PartitionMessage> onEndTransaction(EndTransaction end) {
+        if (tiers.refusalOfWrite() != null) return super.onEndTransaction(end);
         try {
             appends.endTransaction(end);
             return this;
@@ -131,6 +136,12 @@ final class Serving extends Phase {
     @Override
     Behavior<PartitionMessage> onDiverged(Diverged diverged) {
         follower.onDiverged(diverged);
+        return this;
+    }
+
+    @Override
+    Behavior<PartitionMessage> onOutOfRange(PartitionCommand.OutOfRange range) {
+        tiers.onOutOfRange(range);
         return this;
     }
 
@@ -211,6 +222,7 @@ final class Serving extends Phase {
         log.updateSettings(settings);
         replica.core().flushAtLeast(settings.flushMessages(), settings.flushMillis());
         replica.core().cleanupPolicy(settings.cleanupPolicy());
+        replica.tier.configure(settings);
         int minInSync = replica.assignment.minInSync(settings, replica.state().minInsyncReplicas());
         replica.step(new ReplicaEvent.Assigned(assign.image(), minInSync));
         lifecycle.repair.decided(assign.image());
@@ -223,6 +235,14 @@ final class Serving extends Phase {
         Behavior<PartitionMessage> next = write();
         if (next == this) upkeep.deleteRecords(delete, settings);
         else super.onDeleteRecords(delete);
+        return next;
+    }
+
+    /** Writes the queued appends first, since they decide whether the log may continue from the store. */
+    @Override
+    Behavior<PartitionMessage> onTier(OwnMessage.Tier message) {
+        Behavior<PartitionMessage> next = write();
+        if (next == this) tiers.on(message);
         return next;
     }
 
@@ -308,6 +328,7 @@ final class Serving extends Phase {
     @Override
     Refusal refusal() {
         Refusal why = replica.core().refusals().ofLeaderRequest();
+        if (why == null) why = tiers.refusalOfWrite();
         return why != null ? why : StorageRefusals.closed(replica.partition);
     }
 }

@@ -82,7 +82,9 @@ class TopicRequestsTest {
                 Arguments.of(Errors.INVALID_CONFIG, topic("t", 1, 1, "no.such", "1")),
                 Arguments.of(Errors.INVALID_CONFIG, topic("t", 1, 1, "retention.ms", null)),
                 Arguments.of(Errors.INVALID_CONFIG, topic("t", 1, 1, "segment.bytes", "10")),
-                Arguments.of(Errors.INVALID_CONFIG, topic("t", 1, 1, "remote.storage.enable", "true")));
+                Arguments.of(
+                        Errors.INVALID_CONFIG,
+                        topic("t", 1, 1, "remote.storage.enable", "true", "cleanup.policy", "compact")));
     }
 
     @ParameterizedTest

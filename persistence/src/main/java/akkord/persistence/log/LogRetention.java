@@ -31,7 +31,10 @@ final class LogRetention {
         synchronized (log) {
             log.checkWritable();
             TopicSettings settings = log.settings();
-            long from = settings.cleanupPolicy().deletes()
+            // The leader of a tiered log decides on deletions, because only it knows which segments are uploaded.
+            boolean isTiered = settings.tiering().enabled();
+            if (isTiered && Retention.hasActiveExpired(log.state(), settings, nowMillis)) appender.roll();
+            long from = settings.cleanupPolicy().deletes() && !isTiered
                     ? Retention.newStart(log.state(), settings, nowMillis, lastStableOffset)
                     : log.state().logStartOffset();
             int deleted = deleteBelow(from);

@@ -131,7 +131,7 @@ public final class PartitionLog {
 
     /**
      * Applies retention: deletes whole segments that are too old or make the log too large, but no record at or above {@code
-     * lastStableOffset}. Also rolls the active segment if it is old enough. Returns the number of deleted segments.
+     * lastStableOffset}. Also rolls the active segment if it is old enough. A tiered log is only rolled. Returns the number of deleted segments.
      */
     public int clean(long nowMillis, long lastStableOffset) throws IOException {
         return retention.clean(nowMillis, lastStableOffset);

@@ -56,11 +56,36 @@ final class Retention {
         for (int i = 0; i < state.segments().length && files.size() < atMost; i++) {
             Segment segment = state.segments()[i];
             if (state.readableBytes(i) == 0 || state.endOffset(i) > lastStableOffset) break;
-            long latest = segment.maxTimestamp();
-            long written = writtenMillis(segment);
-            files.add(new StoredFile(
-                    state.readableBytes(i), latest < 0 ? written : Math.min(latest, written), state.endOffset(i)));
+            files.add(new StoredFile(state.readableBytes(i), latestMillis(segment), state.endOffset(i)));
         }
         return files;
+    }
+
+    /** As {@link akkord.protocol.partition.LogReader#closedFiles}. */
+    static List<StoredFile> closed(LogState state, long from, long below, int atMost) throws IOException {
+        List<StoredFile> files = new ArrayList<>();
+        for (int i = state.indexOf(from); i < state.segments().length - 1 && files.size() < atMost; i++) {
+            Segment segment = state.segments()[i];
+            long end = state.endOffset(i);
+            if (end > below) break;
+            files.add(new StoredFile(
+                    SearchParts.sizeBytes(state, Math.max(from, segment.baseOffset()), end),
+                    latestMillis(segment),
+                    end));
+        }
+        return files;
+    }
+
+    private static long latestMillis(Segment segment) throws IOException {
+        long latest = segment.maxTimestamp();
+        long written = writtenMillis(segment);
+        return latest < 0 ? written : Math.min(latest, written);
+    }
+
+    /** Whether a tiered log's active segment is past its local or total retention time, and so must be closed. */
+    static boolean hasActiveExpired(LogState state, TopicSettings settings, long nowMillis) throws IOException {
+        return state.activeBytes() > 0
+                && (isTooOld(state.active(), settings.tiering().localRetentionMillis(), nowMillis)
+                        || isTooOld(state.active(), settings.retentionMillis(), nowMillis));
     }
 }

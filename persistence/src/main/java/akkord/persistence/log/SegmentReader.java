@@ -316,6 +316,22 @@ final class SegmentReader implements LogReader {
     }
 
     @Override
+    public List<StoredFile> closedFiles(long from, long below, int atMost) throws IOException {
+        return withRetries(state -> Retention.closed(state, from, below, atMost));
+    }
+
+    @Override
+    public int closedFileCount(long from) {
+        LogState state = states.get();
+        return state.segments().length - 1 - state.indexOf(from);
+    }
+
+    @Override
+    public long activeFileOffset() {
+        return states.get().active().baseOffset();
+    }
+
+    @Override
     public long sizeBytes() {
         LogState state = states.get();
         long bytes = 0;

@@ -304,14 +304,32 @@ final class BrokerLogKeys {
                             "-2",
                             "With tiered storage, bytes of a partition kept on local disk; -2 follows the retention.")
                     .atLeast(-2)
-                    .changeable(),
+                    .changeable()
+                    .inEffect(),
+            key(
+                            "remote.log.manager.copy.max.bytes.per.second",
+                            LONG,
+                            FOREVER,
+                            "The most bytes a second that a node uploads to the object store.")
+                    .atLeast(1)
+                    .changeable()
+                    .inEffect(),
+            key(
+                            "remote.log.manager.fetch.max.bytes.per.second",
+                            LONG,
+                            FOREVER,
+                            "The most bytes a second that a node downloads from the object store.")
+                    .atLeast(1)
+                    .changeable()
+                    .inEffect(),
             key(
                             "log.local.retention.ms",
                             LONG,
                             "-2",
                             "With tiered storage, milliseconds kept on local disk; -2 follows the retention.")
                     .atLeast(-2)
-                    .changeable());
+                    .changeable()
+                    .inEffect());
 
     private BrokerLogKeys() {}
 }

@@ -101,14 +101,16 @@ final class TopicConfigKeys {
                             "-2",
                             "With tiered storage, bytes of a partition kept on local disk; -2 follows `retention.bytes`.")
                     .atLeast(-2)
-                    .from("log.local.retention.bytes"),
+                    .from("log.local.retention.bytes")
+                    .inEffect(),
             key(
                             "local.retention.ms",
                             LONG,
                             "-2",
                             "With tiered storage, milliseconds records stay on local disk; -2 follows `retention.ms`.")
                     .atLeast(-2)
-                    .from("log.local.retention.ms"),
+                    .from("log.local.retention.ms")
+                    .inEffect(),
             key(
                             "max.compaction.lag.ms",
                             LONG,
@@ -177,20 +179,23 @@ final class TopicConfigKeys {
                             "With tiered storage, milliseconds a segment rests before it is copied; -1 follows `local.retention.ms`.")
                     .atLeast(-1),
             key(
-                    "remote.log.copy.disable",
-                    BOOLEAN,
-                    "false",
-                    "With tiered storage, stop copying segments to the remote tier."),
+                            "remote.log.copy.disable",
+                            BOOLEAN,
+                            "false",
+                            "With tiered storage, stop uploading segments. Those in the object store stay readable.")
+                    .inEffect(),
             key(
-                    "remote.log.delete.on.disable",
-                    BOOLEAN,
-                    "false",
-                    "Delete a topic's remote segments when its tiered storage is switched off."),
+                            "remote.log.delete.on.disable",
+                            BOOLEAN,
+                            "false",
+                            "Must be true to switch tiered storage off, which deletes the topic's remote segments.")
+                    .inEffect(),
             key(
-                    "remote.storage.enable",
-                    BOOLEAN,
-                    "false",
-                    "Whether the topic uses tiered storage, which Akkord does not have yet."),
+                            "remote.storage.enable",
+                            BOOLEAN,
+                            "false",
+                            "Whether closed segments are uploaded to the object store (`akkord.store`).")
+                    .inEffect(),
             key("retention.bytes", LONG, "-1", """
                     Bytes a partition may take before its oldest segments are deleted; -1 is no limit. Per partition, \
                     not per topic.""").from("log.retention.bytes").inEffect(),

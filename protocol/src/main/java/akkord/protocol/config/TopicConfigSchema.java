@@ -58,12 +58,9 @@ public final class TopicConfigSchema {
         return key == null ? Optional.of(NAMES.sentence("topic setting", name)) : key.whyNot(value);
     }
 
-    /** Checks settings that constrain each other, and unsupported features. */
+    /** Checks settings that constrain each other. Those of tiering also depend on the node's: see {@link TieredTopics#validate}. */
     private static Optional<String> contradiction(Map<String, String> overrides) {
-        if ("true"
-                .equalsIgnoreCase(
-                        overrides.getOrDefault("remote.storage.enable", "").trim()))
-            return Optional.of("remote.storage.enable is true, expected false: there is no tiered storage here");
+
         String least = overrides.get("min.compaction.lag.ms");
         String most = overrides.get("max.compaction.lag.ms");
         if (least == null || most == null || Long.parseLong(least.trim()) <= Long.parseLong(most.trim()))

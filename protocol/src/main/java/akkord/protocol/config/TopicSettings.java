@@ -32,7 +32,68 @@ public record TopicSettings(
         long flushMillis,
         long fileDeleteDelayMillis,
         boolean preallocate,
-        Compaction compaction) {
+        Compaction compaction,
+        Tiering tiering) {
+
+    /** For a topic that is not tiered. */
+    public TopicSettings(
+            int segmentBytes,
+            long segmentMillis,
+            long segmentJitterMillis,
+            int segmentIndexBytes,
+            int indexIntervalBytes,
+            long retentionMillis,
+            long retentionBytes,
+            int maxMessageBytes,
+            TimestampType timestampType,
+            long timestampBeforeMaxMillis,
+            long timestampAfterMaxMillis,
+            TopicCompression compressionType,
+            int compressionLevel,
+            int maxDecompressedRecordBytes,
+            int minInsyncReplicas,
+            CleanupPolicy cleanupPolicy,
+            boolean uncleanLeaderElection,
+            long flushMessages,
+            long flushMillis,
+            long fileDeleteDelayMillis,
+            boolean preallocate,
+            Compaction compaction) {
+        this(
+                segmentBytes,
+                segmentMillis,
+                segmentJitterMillis,
+                segmentIndexBytes,
+                indexIntervalBytes,
+                retentionMillis,
+                retentionBytes,
+                maxMessageBytes,
+                timestampType,
+                timestampBeforeMaxMillis,
+                timestampAfterMaxMillis,
+                compressionType,
+                compressionLevel,
+                maxDecompressedRecordBytes,
+                minInsyncReplicas,
+                cleanupPolicy,
+                uncleanLeaderElection,
+                flushMessages,
+                flushMillis,
+                fileDeleteDelayMillis,
+                preallocate,
+                compaction,
+                Tiering.OFF);
+    }
+
+    /**
+     * Whether closed segments go to the object store, and how much of them stays on the nodes' disks.
+     *
+     * @param localRetentionMillis negative: no limit
+     * @param localRetentionBytes per partition; negative: no limit
+     */
+    public record Tiering(boolean enabled, boolean uploads, long localRetentionMillis, long localRetentionBytes) {
+        public static final Tiering OFF = new Tiering(false, false, -1, -1);
+    }
 
     /**
      * When and how a compacted topic is compacted.

@@ -38,7 +38,19 @@ final class TopicSettingsReader {
                 number("flush.ms"),
                 number("file.delete.delay.ms"),
                 flag("preallocate"),
-                compaction());
+                compaction(),
+                tiering());
+    }
+
+    private TopicSettings.Tiering tiering() {
+        if (!TieredTopics.isEnabled(overrides)) return TopicSettings.Tiering.OFF;
+        return new TopicSettings.Tiering(
+                true, !flag("remote.log.copy.disable"), localLimit("retention.ms"), localLimit("retention.bytes"));
+    }
+
+    private long localLimit(String total) {
+        long local = number("local." + total);
+        return local == TieredTopics.AS_TOTAL ? number(total) : local;
     }
 
     private int compressionLevel(TopicCompression compression) {
@@ -60,7 +72,9 @@ final class TopicSettingsReader {
 
     private CleanupPolicy cleanupPolicy() {
         List<?> words = (List<?>) value("cleanup.policy");
-        return new CleanupPolicy(words.contains("delete"), words.contains("compact"));
+        // A node's default may become `compact` after a topic was tiered.
+        return new CleanupPolicy(
+                words.contains("delete"), words.contains("compact") && !TieredTopics.isEnabled(overrides));
     }
 
     private int integer(String name) {

@@ -20,6 +20,7 @@ public enum Feature {
     BALANCE(3, "balancing and draining nodes"),
 
     PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins"),
+    TIERED_STORAGE(4, "tiered storage"),
     RELAYED_READS(4, "reserving memory before records of another node arrive"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");

@@ -1,6 +1,8 @@
 package akkord.protocol.metadata;
 
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.domain.TopicId;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,8 @@ import java.util.Map;
  * @param config only what was set on the topic itself
  * @param partitions by partition number
  * @param expansions the last additions of partitions, oldest first; an older Akkord stores and sends none
+ * @param tierGeneration how often tiered storage was switched on after the topic's creation. Each generation has its own remote
+ *     segments, so that switching it off and on again brings back no deleted records
  */
 public record TopicImage(
         String name,
@@ -19,7 +23,8 @@ public record TopicImage(
         boolean internal,
         Map<String, String> config,
         List<PartitionImage> partitions,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Expansion> expansions) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Expansion> expansions,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tierGeneration) {
 
     private static final int EXPANSIONS_MAX = 32;
 
@@ -35,11 +40,17 @@ public record TopicImage(
     /** A topic that has never gained partitions. */
     public TopicImage(
             String name, TopicId id, boolean internal, Map<String, String> config, List<PartitionImage> partitions) {
-        this(name, id, internal, config, partitions, List.of());
+        this(name, id, internal, config, partitions, List.of(), 0);
     }
 
     public TopicImage withConfig(Map<String, String> newConfig) {
-        return new TopicImage(name, id, internal, newConfig, partitions, expansions);
+        int generation = !isTiered() && TieredTopics.isEnabled(newConfig) ? tierGeneration + 1 : tierGeneration;
+        return new TopicImage(name, id, internal, newConfig, partitions, expansions, generation);
+    }
+
+    @JsonIgnore
+    public boolean isTiered() {
+        return TieredTopics.isEnabled(config);
     }
 
     /** With {@code more} after the partitions there are. @param version of the first image that has them */
@@ -49,11 +60,11 @@ public record TopicImage(
         List<Expansion> history = new ArrayList<>(expansions);
         history.add(new Expansion(version, partitions.size()));
         if (history.size() > EXPANSIONS_MAX) history.remove(0);
-        return new TopicImage(name, id, internal, config, all, history);
+        return new TopicImage(name, id, internal, config, all, history, tierGeneration);
     }
 
     public TopicImage withPartitions(List<PartitionImage> newPartitions) {
-        return new TopicImage(name, id, internal, config, newPartitions, expansions);
+        return new TopicImage(name, id, internal, config, newPartitions, expansions, tierGeneration);
     }
 
     /**

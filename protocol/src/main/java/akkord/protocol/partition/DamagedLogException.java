@@ -14,13 +14,20 @@ public final class DamagedLogException extends IOException {
     private final transient Path file;
     private final long position;
     private final long onlyOffset;
+    private final boolean isInCache;
 
     public DamagedLogException(Path file, long position, String what) {
-        this("damaged log file " + file + " at position " + position + ": " + what, file, position, -1);
+        this("damaged log file " + file + " at position " + position + ": " + what, file, position, -1, false);
     }
 
-    private DamagedLogException(String message, Path file, long position, long onlyOffset) {
+    /** Damage in the cached copy of a remote segment. The replica's own log is intact. */
+    public static DamagedLogException inCache(Path file, long position, String message) {
+        return new DamagedLogException(message, file, position, -1, true);
+    }
+
+    private DamagedLogException(String message, Path file, long position, long onlyOffset, boolean isInCache) {
         super(message);
+        this.isInCache = isInCache;
         this.file = file;
         this.position = position;
         this.onlyOffset = onlyOffset;
@@ -32,7 +39,11 @@ public final class DamagedLogException extends IOException {
      * @param offset the offset of that batch's last record
      */
     public DamagedLogException onlyInBatchUpTo(long offset) {
-        return new DamagedLogException(String.valueOf(getMessage()), file, position, offset);
+        return new DamagedLogException(String.valueOf(getMessage()), file, position, offset, isInCache);
+    }
+
+    boolean isInCache() {
+        return isInCache;
     }
 
     /** The command that reports this damage to the replica. */

@@ -24,6 +24,17 @@ public sealed interface FollowerAgreement {
     record OutOfRange() implements FollowerAgreement {}
 
     /**
+     * Whether a follower of a tiered partition lacks records that are not in the object store either, and so must copy the
+     * leader's local log anew before it may be in sync. That happens when an unclean election has dropped remote segments that the
+     * follower had already deleted.
+     *
+     * @param uploadOffset see {@link TierStatus#uploadOffset}
+     */
+    static boolean lacksUnuploadedRecords(long followerStartOffset, long leaderLocalStartOffset, long uploadOffset) {
+        return followerStartOffset > Math.max(leaderLocalStartOffset, uploadOffset);
+    }
+
+    /**
      * @param epochs {@link LogReader#endOffsetForEpoch} of the leader's log
      * @param lastFetchedEpoch -1 where the follower holds no record
      */

@@ -5,11 +5,17 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metrics.TopicTraffic;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The result of a read from a local partition's log. All readers use it, so that errors are handled in one place. */
 public sealed interface LogAnswer<T> {
+
+    /** A read may need several remote objects in turn. More attempts mean that the cache drops them before they are used. */
+    int ATTEMPTS_MAX = 1_000;
 
     record Given<T>(T value) implements LogAnswer<T> {}
 
@@ -18,6 +24,9 @@ public sealed interface LogAnswer<T> {
 
     /** The log cannot be read now. The error has been logged or, if it is damage, reported to the replica. */
     record Unreadable<T>(String why, boolean isDamaged) implements LogAnswer<T> {}
+
+    /** The records are being fetched from the object store. See {@link RemoteReadPendingException#ready}. */
+    record Pending<T>(String why, CompletionStage<?> ready) implements LogAnswer<T> {}
 
     /** A read from the log. Unchecked exceptions propagate to the caller. */
     interface Question<T> {
@@ -30,8 +39,14 @@ public sealed interface LogAnswer<T> {
             return new Given<>(question.ask());
         } catch (OffsetOutOfRangeException outside) {
             return new OutOfRange<>(String.valueOf(outside.getMessage()));
+        } catch (RemoteReadPendingException pending) {
+            return new Pending<>(String.valueOf(pending.getMessage()), pending.ready());
+        } catch (RemoteReadException unreadable) {
+            partition.traffic().add(TopicTraffic.Count.FAILED_FETCHES, 1);
+            return new Unreadable<>(String.valueOf(unreadable.getMessage()), false);
         } catch (DamagedLogException damaged) {
             partition.traffic().add(TopicTraffic.Count.FAILED_FETCHES, 1);
+            if (damaged.isInCache()) return new Unreadable<>(String.valueOf(damaged.getMessage()), false);
             partition.actor().tell(damaged.report());
             return new Unreadable<>(String.valueOf(damaged.getMessage()), true);
         } catch (IOException unreadable) {
@@ -39,6 +54,21 @@ public sealed interface LogAnswer<T> {
             Log.LOG.error("{} cannot be read", partition.view().partition(), unreadable);
             return new Unreadable<>(String.valueOf(unreadable.getMessage()), false);
         }
+    }
+
+    /** As {@link #of}, but repeats a pending read on {@code executor} when its data has arrived. The result may still be pending. */
+    static <T> CompletableFuture<LogAnswer<T>> whenReady(
+            LocalPartition partition, Question<T> question, Executor executor) {
+        return whenReady(partition, question, executor, ATTEMPTS_MAX);
+    }
+
+    private static <T> CompletableFuture<LogAnswer<T>> whenReady(
+            LocalPartition partition, Question<T> question, Executor executor, int attempts) {
+        LogAnswer<T> answer = of(partition, question);
+        if (attempts == 1 || !(answer instanceof Pending<T> pending)) return CompletableFuture.completedFuture(answer);
+        return pending.ready()
+                .toCompletableFuture()
+                .thenComposeAsync(ready -> whenReady(partition, question, executor, attempts - 1), executor);
     }
 
     /**
@@ -50,6 +80,8 @@ public sealed interface LogAnswer<T> {
         if (this instanceof Given<T> given) return given.value();
         if (this instanceof OutOfRange<T> outside)
             throw new RefusedException(ErrorCode.OFFSET_OUT_OF_RANGE, outside.why());
+        if (this instanceof Pending<T> pending)
+            throw new RefusedException(ErrorCode.OFFSET_NOT_AVAILABLE, partition + ": " + pending.why());
         Unreadable<T> unreadable = (Unreadable<T>) this;
         throw unreadable.isDamaged()
                 ? new RefusedException(ErrorCode.CORRUPT_MESSAGE, partition + ": " + unreadable.why())

@@ -3,8 +3,12 @@ package akkord.protocol.partition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Reads of one replica's log from any thread, never blocked by its writer. */
+/**
+ * Reads of one replica's log from any thread, never blocked by its writer. On the leader of a tiered partition the log includes the
+ * records in the object store, and any method that throws {@link IOException} may throw {@link RemoteReadPendingException}.
+ */
 public interface LogReader {
 
     /**
@@ -54,7 +58,44 @@ public interface LogReader {
         return 0;
     }
 
-    /** Bytes in all segments. */
+    /** The log start offset for a reader that begins there. {@link #logStartOffset} is too low while a tiered log is loading. */
+    default long earliestOffset() throws IOException {
+        return logStartOffset();
+    }
+
+    /** The part of the log on this node's disk. */
+    default LogReader local() {
+        return this;
+    }
+
+    /** Null unless this is the log of a tiered partition's leader. */
+    default @Nullable TierStatus tiers() {
+        return null;
+    }
+
+    default boolean isTiered() {
+        return local() != this;
+    }
+
+    /**
+     * The local segments that are closed and end above {@code from} and at or below {@code below}; at most {@code atMost}. The size
+     * of the first counts from {@code from}.
+     */
+    default List<StoredFile> closedFiles(long from, long below, int atMost) throws IOException {
+        return List.of();
+    }
+
+    /** The number of closed local segments that end above {@code from}. */
+    default int closedFileCount(long from) {
+        return 0;
+    }
+
+    /** The base offset of the local segment that is written to. */
+    default long activeFileOffset() {
+        return logStartOffset();
+    }
+
+    /** Bytes in all local segments. */
     long sizeBytes();
 
     /** Estimates the bytes of the offsets {@code [from, below)}. */

@@ -3,6 +3,7 @@ package akkord.protocol.partition;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param epochStartOffset for a leader, its log end when its epoch began; otherwise 0. Until the high watermark reaches
  *     it, the high watermark may be below the previous leader's
  * @param offlineReason why it does not serve, when {@code role} is OFFLINE
- * @param logStartOffset the first offset kept
+ * @param logStartOffset the first offset kept; on the leader of a tiered partition, in either tier
+ * @param localStartOffset the first offset kept on this node's disk
  * @param highWatermark consumers read below it
  * @param lastStableOffset consumers of committed records read below it
  * @param logEndOffset the offset the next record will get
@@ -30,12 +32,45 @@ public record PartitionView(
         long epochStartOffset,
         @Nullable Refusal offlineReason,
         long logStartOffset,
+        long localStartOffset,
         long highWatermark,
         long lastStableOffset,
         long logEndOffset,
         @Nullable LogReader log) {
 
     private static final int NEVER = -1;
+
+    /** A view of a partition that is not tiered. */
+    public PartitionView(
+            TopicPartition partition,
+            TopicId topicId,
+            Role role,
+            int leader,
+            int leaderEpoch,
+            int lastLedEpoch,
+            long epochStartOffset,
+            @Nullable Refusal offlineReason,
+            long logStartOffset,
+            long highWatermark,
+            long lastStableOffset,
+            long logEndOffset,
+            @Nullable LogReader log) {
+        this(
+                partition,
+                topicId,
+                role,
+                leader,
+                leaderEpoch,
+                lastLedEpoch,
+                epochStartOffset,
+                offlineReason,
+                logStartOffset,
+                logStartOffset,
+                highWatermark,
+                lastStableOffset,
+                logEndOffset,
+                log);
+    }
 
     /** A view of a leader whose epoch began at offset 0, or of a replica that never led. */
     public PartitionView(
@@ -79,6 +114,11 @@ public record PartitionView(
      */
     public boolean knowsCommittedEnd() {
         return highWatermark >= epochStartOffset;
+    }
+
+    /** The log start offset for a reader that begins there. See {@link LogReader#earliestOffset}. */
+    public long earliestOffset() throws IOException {
+        return log != null && log.isTiered() ? log.earliestOffset() : logStartOffset;
     }
 
     /** A replica's role. */

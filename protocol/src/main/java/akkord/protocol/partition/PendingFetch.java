@@ -1,5 +1,6 @@
 package akkord.protocol.partition;
 
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -34,6 +35,11 @@ public final class PendingFetch {
     /** Like {@link #awaitRecords}, but records of open transactions are not offered. */
     public void awaitCommitted(LocalPartition partition, PartitionView seen) {
         partition.actor().tell(new PartitionCommand.AwaitCommitted(this, seen.lastStableOffset(), seen.leaderEpoch()));
+    }
+
+    /** Completes this fetch when records have arrived from the object store. */
+    public void awaitRemote(CompletionStage<?> ready) {
+        ready.thenRun(this::complete);
     }
 
     /** {@code bytes} more can be read. */

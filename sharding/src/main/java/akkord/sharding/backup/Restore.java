@@ -223,7 +223,7 @@ public final class Restore {
         Retries.of(() -> node.call(Methods.ALTER_CONFIG, own));
     }
 
-    private static String named(Collection<String> topics) {
+    static String named(Collection<String> topics) {
         String some = topics.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
         return topics.size() > NAMED_MAX ? some + " and " + (topics.size() - NAMED_MAX) + " more" : some;
     }

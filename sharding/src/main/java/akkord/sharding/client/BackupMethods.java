@@ -2,17 +2,23 @@ package akkord.sharding.client;
 
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupGroup;
+import akkord.protocol.grpc.v1.CutStoredTopicsRequest;
 import akkord.protocol.grpc.v1.DescribeContentsRequest;
 import akkord.protocol.grpc.v1.HoldRequest;
 import akkord.protocol.grpc.v1.HoldResponse;
 import akkord.protocol.grpc.v1.ListLogEndsRequest;
 import akkord.protocol.grpc.v1.ListLogEndsResponse;
+import akkord.protocol.grpc.v1.ListStoredTopicsRequest;
+import akkord.protocol.grpc.v1.ListStoredTopicsResponse;
 import akkord.protocol.grpc.v1.ListUnfinishedRequest;
 import akkord.protocol.grpc.v1.ListUnfinishedResponse;
 import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import akkord.protocol.grpc.v1.RestoreStoredPartitionRequest;
+import akkord.protocol.grpc.v1.RestoredPartition;
+import akkord.protocol.grpc.v1.StoredCut;
 import io.grpc.MethodDescriptor;
 
 /** The calls of the service {@code Backups}. */
@@ -38,6 +44,19 @@ public final class BackupMethods {
             "Backups/RestoreSettings",
             RestoreSettingsRequest.getDefaultInstance(),
             RestoreResponse.getDefaultInstance());
+
+    public static final MethodDescriptor<ListStoredTopicsRequest, ListStoredTopicsResponse> LIST_STORED_TOPICS =
+            Methods.unary(
+                    "Backups/ListStoredTopics",
+                    ListStoredTopicsRequest.getDefaultInstance(),
+                    ListStoredTopicsResponse.getDefaultInstance());
+    public static final MethodDescriptor<CutStoredTopicsRequest, StoredCut> CUT_STORED_TOPICS = Methods.unary(
+            "Backups/CutStoredTopics", CutStoredTopicsRequest.getDefaultInstance(), StoredCut.getDefaultInstance());
+    public static final MethodDescriptor<RestoreStoredPartitionRequest, RestoredPartition> RESTORE_STORED_PARTITION =
+            Methods.unary(
+                    "Backups/RestoreStoredPartition",
+                    RestoreStoredPartitionRequest.getDefaultInstance(),
+                    RestoredPartition.getDefaultInstance());
 
     private BackupMethods() {}
 }

@@ -13,6 +13,7 @@ import akkord.actors.partition.storage.SegmentLogs;
 import akkord.persistence.folders.NodeLogs;
 import akkord.persistence.journal.JournalUnavailableException;
 import akkord.persistence.log.KeyFilters;
+import akkord.persistence.store.ObjectStore;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
@@ -158,7 +159,8 @@ final class NodeStart {
             Addresses addresses,
             ImageCache cache,
             NodeSecurity security,
-            KafkaListeners listeners) {}
+            KafkaListeners listeners,
+            @Nullable ObjectStore store) {}
 
     /** The node's actors and logs, connected to each other. {@code joined} and {@code journal} may still be in progress. */
     private record Planes(
@@ -170,6 +172,7 @@ final class NodeStart {
             CompletionStage<Boolean> joined,
             CompletionStage<?> journal,
             PartitionPlane partitions,
+            TierPlane tiers,
             CatchUp catchUp,
             FeaturePlane features,
             ControlPlane control,
@@ -211,7 +214,17 @@ final class NodeStart {
                 PortSecurity.read(broker, effective, plan.others().isEmpty(), cache, clock);
         KafkaListeners listeners = KafkaListeners.check(settings, addresses, broker, security);
         PortSecurity.warning(security, listeners, addresses).ifPresent(LOG::warn);
-        return new Checked(firstUser, data, remembered, plan, ofThisProcess, addresses, cache, security, listeners);
+        return new Checked(
+                firstUser,
+                data,
+                remembered,
+                plan,
+                ofThisProcess,
+                addresses,
+                cache,
+                security,
+                listeners,
+                TierPlane.checkedStore(effective, BESIDE));
     }
 
     private ActorSystem<?> startActorSystem(Checked checked) {
@@ -242,8 +255,13 @@ final class NodeStart {
                 checked.security().interBroker());
         AtomicReference<TransactionAccess> coordinators = new AtomicReference<>(TransactionAccess.NONE);
         NodeLogs logs = steps.await("opening the log", openingLogs);
-        PartitionPlane partitions =
-                partitions(actors, logs, events, cache, replicas.replication(), checked.notes(), coordinators::get);
+        TierPlane tiers = new TierPlane(
+                actors,
+                effective,
+                checked.store(),
+                new TierPlane.Inside(settings.nodeId(), checked.data().path(), live, cache, logs, events, clock));
+        PartitionPlane partitions = partitions(
+                actors, logs, events, cache, replicas.replication(), checked.notes(), coordinators::get, tiers);
         NodeImage process =
                 self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
@@ -255,10 +273,12 @@ final class NodeStart {
                 partitions.imageChanged(image);
                 catchUp.imageChanged(image);
             }
+            tiers.imageChanged(image);
             replicas.imageChanged();
             membership.imageChanged(image);
         });
         replicas.connect(control.link());
+        tiers.connect(control.link());
         membership.whenAddressIsLeft(replicas::disconnect);
         cache.useServingCheck(ServingCheck.start(actors, settings.nodeId(), cache, partitions.local()));
         NodeStop.at(actors, Step.STOP_CONTROLLER, "controller", control::stop);
@@ -282,6 +302,7 @@ final class NodeStart {
                 joined,
                 journal,
                 partitions,
+                tiers,
                 catchUp,
                 features,
                 control,
@@ -368,6 +389,7 @@ final class NodeStart {
     /** Does not wait for the doors: opening the logs may take long, and other nodes may need this one to locate groups. */
     private static void startCoordinators(
             Checked checked, Planes planes, MetadataImage image, BooleanSupplier portsOpen) {
+        planes.tiers().registered(image);
         planes.groups().startSoon(portsOpen);
         planes.features().registered(checked.data(), image);
         planes.features().once(Feature.TRANSACTIONS, () -> planes.transactions().startSoon(portsOpen));
@@ -386,6 +408,7 @@ final class NodeStart {
         List<Reporter> reporters = new ArrayList<>();
         for (Door.Open door : doors) reporters.addAll(door.metrics());
         reporters.add(planes.events().metrics());
+        reporters.add(planes.tiers());
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));
         reporters.add(new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, checked.cache()));
@@ -400,7 +423,8 @@ final class NodeStart {
             ImageCache cache,
             Replication replication,
             ProcessNotes ofThisProcess,
-            Supplier<TransactionAccess> coordinators) {
+            Supplier<TransactionAccess> coordinators,
+            TierPlane tiers) {
         PartitionContext context = new PartitionContext(
                 settings.nodeId(),
                 new SegmentLogs(logs),
@@ -411,7 +435,8 @@ final class NodeStart {
                 clock,
                 replication,
                 ofThisProcess,
-                coordinators);
+                coordinators,
+                tiers);
         FolderPlane.watch(logs, context.settings().reopenInterval(), settings.nodeId(), events, ofThisProcess);
         PartitionPlane partitions = PartitionPlane.start(actors, settings, context, cache);
         KeyFilters filters = KeyFilters.start(logs::openLogs, effective);

@@ -18,6 +18,7 @@ import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogReader.StoredFile;
 import akkord.protocol.partition.PartitionCommand.DeleteRecords;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.partition.TierStatus;
 import akkord.protocol.retention.BudgetMessage;
 import akkord.protocol.retention.BudgetMessage.DeleteBelow;
 import akkord.protocol.retention.BudgetMessage.DeleteOldest;
@@ -206,8 +207,12 @@ public final class TopicBudgets extends AbstractBehavior<TopicBudgets.Command> {
         if (!(answer instanceof LogAnswer.Given<List<StoredFile>> given)) return null;
         List<StoredFile> files = given.value();
         boolean more = files.size() > FILES_MAX;
+        TierStatus tiers = log.tiers();
         return new StoredPartition(
-                number, log.sizeBytes(), more ? List.copyOf(files.subList(0, FILES_MAX)) : files, more);
+                number,
+                tiers == null ? log.sizeBytes() : tiers.totalBytes(),
+                more ? List.copyOf(files.subList(0, FILES_MAX)) : files,
+                more);
     }
 
     /** The last answer ends the round. */

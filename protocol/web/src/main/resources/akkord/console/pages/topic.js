@@ -18,6 +18,18 @@ import { OpenTransactions } from './transactions.js';
 const TABS = { Messages, Partitions, Readers, Transactions: OpenTransactions, Settings };
 const DAY_SECONDS = 86400;
 
+const isTiered = (partition) => partition.remoteBytes !== undefined;
+
+const TIER_COLUMNS = [
+  { title: 'Object store', number: true, of: (one) => one.remoteBytes, show: bytes },
+  {
+    title: 'Upload lag',
+    number: true,
+    of: (one) => one.uploadLagBytes,
+    show: (lag, one) => html`${bytes(lag)}${one.uploadError && html`<p class="notice bad">${one.uploadError}</p>`}`,
+  },
+];
+
 export function Topic({ name, tab, query }) {
   const shown = Object.keys(TABS).find((title) => title.toLowerCase() === tab) ?? 'Messages';
   const { data, error } = usePoll('Topics/Describe', { name }, shown === 'Partitions' ? 5000 : 30000);
@@ -29,6 +41,8 @@ export function Topic({ name, tab, query }) {
 
   const remove = () => call('Topics/Delete', { name }).then(() => go(link('topics')));
   const flow = usage?.throughput;
+  const tiered = usage?.partitions.filter(isTiered) ?? [];
+  const total = (field) => bytes(tiered.reduce((sum, one) => sum + +one[field], 0));
   return html`
     <${Heading} title=${name} within="Topics">
       <button class="danger" onClick=${() => open(html`<${Emptying} topic=${topic} />`)}>Empty</button>
@@ -42,6 +56,7 @@ export function Topic({ name, tab, query }) {
     <${Figures} items=${[
       ['Records', count(usage?.offsets), `in ${plural(topic.partitions.length, 'partition')}`],
       ['Size', bytes(usage?.sizeBytes), `× ${plural(topic.partitions[0].replicas.length, 'replica')}`],
+      ...(tiered.length ? [['Object store', total('remoteBytes'), `${total('uploadLagBytes')} wait for upload`]] : []),
       ['In', rate(flow?.recordsIn), `${bytes(flow?.bytesIn * DAY_SECONDS)} a day at this rate`],
       ['Out', byteRate(flow?.bytesOut), 'to all readers'],
     ]} />
@@ -90,6 +105,7 @@ function Partitions({ topic, usage, history }) {
     { title: 'Start', number: true, minor: true, of: (one) => one.logStartOffset, show: count },
     { title: 'End', number: true, of: (one) => one.highWatermark, show: count },
     { title: 'Size', number: true, of: (one) => one.sizeBytes, show: (size) => html`${bytes(size)}<${Bar} share=${size / largest} />` },
+    ...(rows.some(isTiered) ? TIER_COLUMNS : []),
   ];
   const add = html`<button onClick=${() => open(html`<${MorePartitions} topic=${topic} />`)}>Add partitions</button>`;
   return html`

@@ -2,13 +2,21 @@ package akkord.sharding.cli.backup;
 
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.StoredCut;
+import akkord.protocol.grpc.v1.StoredTopic;
 import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.Restore;
+import akkord.sharding.backup.RestoreFromStore;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.Quantities;
+import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,7 +33,7 @@ import picocli.CommandLine.Spec;
 /** {@code akkord restore}. */
 @Command(
         name = "restore",
-        description = "Bring the topics, settings and groups of a backup into a running cluster.",
+        description = "Bring a backup, or tiered topics from the object store, into a running cluster.",
         footer = {
             "",
             "The backup is checked first. Its topics must not be there; start their clients",
@@ -33,7 +41,8 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  akkord restore /backups/monday",
-            "  akkord restore /backups/monday --topic orders --config retention.ms=-1"
+            "  akkord restore /backups/monday --topic orders --config retention.ms=-1",
+            "  akkord restore --from-store --dry-run"
         })
 public final class RestoreCommand implements Callable<Integer> {
 
@@ -43,8 +52,19 @@ public final class RestoreCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Parameters(paramLabel = "FOLDER", description = "What `akkord backup` wrote.")
-    private Path folder = Path.of("");
+    @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "What `akkord backup` wrote.")
+    private @Nullable Path folder;
+
+    @Option(
+            names = "--from-store",
+            description = "Restore another cluster's tiered topics from the nodes' object store.")
+    private boolean fromStore;
+
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "ID",
+            description = "With --from-store: that cluster, if the store has several.")
+    private String clusterId = "";
 
     @Option(
             names = "--topic",
@@ -71,6 +91,10 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Invocation.requireAtLeast(spec, "--replication-factor", replicationFactor, 1);
+        if (fromStore == (folder != null))
+            throw Invocation.misuse(spec, "Give either a backup's FOLDER or --from-store.");
+        if (folder == null) return restoreFromStore();
+        if (!clusterId.isEmpty()) throw Invocation.misuse(spec, "--cluster-id needs --from-store.");
         BackupFolder files = new BackupFolder(folder);
         BackupContents contents = asAsked(files.verified(topics));
         try (AkkordClient node = connection.open();
@@ -81,6 +105,62 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         Invocation.out(spec).println((dryRun ? "Would restore " : "Restored ") + BackupOutput.summary(contents) + ".");
         return 0;
+    }
+
+    private int restoreFromStore() throws IOException, InterruptedException {
+        PrintWriter out = Invocation.out(spec);
+        try (AkkordClient node = connection.open()) {
+            RestoreFromStore restore = new RestoreFromStore(node);
+            List<StoredTopic> stored =
+                    restore.find(clusterId, topics).stream().map(this::asAsked).toList();
+            restore.check(stored);
+            StoredCut cut = restore.cut(stored);
+            if (dryRun) printStored(stored, out);
+            else {
+                List<RestoreFromStore.Result> results;
+                try (BackupOutput output = new BackupOutput(Invocation.err(spec))) {
+                    results = restore.run(stored, cut, output);
+                }
+                printRestored(results, out);
+            }
+            out.println((dryRun ? "Would restore " : "Restored ") + Quantities.count(stored.size(), "topic")
+                    + " of cluster " + stored.get(0).getClusterId()
+                    + (cut.getUntilMs() > 0
+                            ? ", with every record and transaction before " + Instant.ofEpochMilli(cut.getUntilMs())
+                                    + "."
+                            : "; a partition has uploaded nothing, so no transaction is known to be whole."));
+        }
+        return 0;
+    }
+
+    private static void printStored(List<StoredTopic> stored, PrintWriter out) {
+        Table table = new Table("TOPIC", "PARTITIONS", "COMPLETE-UNTIL");
+        for (StoredTopic topic : stored)
+            table.row(
+                    topic.getName(),
+                    topic.getPartitions(),
+                    topic.getCompleteUntilMs() > 0 ? Instant.ofEpochMilli(topic.getCompleteUntilMs()) : "?");
+        table.print(out);
+    }
+
+    private static void printRestored(List<RestoreFromStore.Result> results, PrintWriter out) {
+        Table table = new Table("TOPIC", "PARTITION", "START", "END", "SIZE", "ABORTED");
+        for (RestoreFromStore.Result result : results) {
+            var restored = result.restored();
+            table.row(
+                    result.topic(),
+                    result.partition(),
+                    restored.getStartOffset(),
+                    restored.getEndOffset(),
+                    Quantities.size(restored.getBytes()),
+                    restored.getAbortedTransactions());
+        }
+        table.print(out);
+    }
+
+    private StoredTopic asAsked(StoredTopic stored) {
+        StoredTopic.Builder topic = stored.toBuilder().putAllConfig(config);
+        return (replicationFactor > 0 ? topic.setReplicationFactor(replicationFactor) : topic).build();
     }
 
     private BackupContents asAsked(BackupContents stored) {

@@ -83,6 +83,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
                     p.hasSizeBytes() ? Quantities.size(p.getSizeBytes()) : "?",
                     p.getOfflineReason().isEmpty() ? "online" : "offline: " + p.getOfflineReason());
         partitions.print(out);
+        printTiers(topic, out);
         List<ConfigEntry> settings = topic.getConfigList().stream()
                 .filter(entry -> allSettings || entry.getSource().equals("topic"))
                 .toList();
@@ -90,6 +91,29 @@ final class TopicDescribeCommand implements Callable<Integer> {
         out.println();
         Table table = new Table("SETTING", "VALUE", "FROM");
         for (ConfigEntry entry : settings) table.row(entry.getName(), entry.getValue(), entry.getSource());
+        table.print(out);
+    }
+
+    private static void printTiers(TopicDescription topic, PrintWriter out) {
+        List<PartitionDescription> tiered = topic.getPartitionsList().stream()
+                .filter(PartitionDescription::hasTiers)
+                .toList();
+        if (tiered.isEmpty()) return;
+        out.println();
+        Table table =
+                new Table("PARTITION", "LOCAL-START", "LOCAL", "UPLOADED-TO", "REMOTE", "SEGMENTS", "LAG", "UPLOADS");
+        for (PartitionDescription p : tiered) {
+            var tiers = p.getTiers();
+            table.row(
+                    p.getPartition(),
+                    tiers.getLocalStartOffset(),
+                    Quantities.size(p.getSizeBytes()),
+                    tiers.getUploadOffset(),
+                    Quantities.size(tiers.getRemoteBytes()),
+                    tiers.getRemoteSegments(),
+                    Quantities.size(tiers.getLagBytes()),
+                    tiers.getError().isEmpty() ? "ok" : "failing: " + tiers.getError());
+        }
         table.print(out);
     }
 

@@ -2,6 +2,7 @@ package akkord.protocol.services.backup;
 
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.backup.BackupHolds;
+import akkord.protocol.backup.StoredTopics;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
 import akkord.protocol.controller.ControllerCommand.ConfigOp;
@@ -13,17 +14,24 @@ import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupGroup;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.Backups;
+import akkord.protocol.grpc.v1.CutStoredTopicsRequest;
 import akkord.protocol.grpc.v1.DescribeContentsRequest;
 import akkord.protocol.grpc.v1.HoldRequest;
 import akkord.protocol.grpc.v1.HoldResponse;
 import akkord.protocol.grpc.v1.ListLogEndsRequest;
 import akkord.protocol.grpc.v1.ListLogEndsResponse;
+import akkord.protocol.grpc.v1.ListStoredTopicsRequest;
+import akkord.protocol.grpc.v1.ListStoredTopicsResponse;
 import akkord.protocol.grpc.v1.ListUnfinishedRequest;
 import akkord.protocol.grpc.v1.ListUnfinishedResponse;
 import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import akkord.protocol.grpc.v1.RestoreStoredPartitionRequest;
+import akkord.protocol.grpc.v1.RestoredPartition;
+import akkord.protocol.grpc.v1.StoredCut;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
@@ -50,9 +58,11 @@ public final class BackupsService implements Backups {
     private final BackupHolds holds;
     private final LedLogs logs;
     private final GroupPositions groups;
+    private final ActorSystem<?> system;
 
     public BackupsService(ActorSystem<?> system, BackupContext context) {
         this.context = context;
+        this.system = system;
         this.holds = BackupHolds.of(system);
         this.logs = new LedLogs(system, context);
         this.groups = new GroupPositions(system, context);
@@ -145,6 +155,53 @@ public final class BackupsService implements Backups {
     @Override
     public CompletionStage<RestoreResponse> restoreSettings(RestoreSettingsRequest in) {
         return alter(new ConfigChange(null, ALL_NODES, false, set(in.getConfigMap())));
+    }
+
+    private StoredTopics stored() {
+        Feature.TIERED_STORAGE
+                .refusalAt(context.metadata().image().featureLevel())
+                .ifPresent(why -> {
+                    throw new RefusedException(why);
+                });
+        return StoredTopics.OfNode.get(system);
+    }
+
+    @Override
+    public CompletionStage<ListStoredTopicsResponse> listStoredTopics(ListStoredTopicsRequest in) {
+        return stored().list(in.getClusterId()).thenApply(topics -> {
+            ListStoredTopicsResponse.Builder response = ListStoredTopicsResponse.newBuilder();
+            for (StoredTopics.Topic topic : topics)
+                response.addTopicsBuilder()
+                        .setClusterId(topic.clusterId())
+                        .setFolder(topic.folder())
+                        .setName(topic.name())
+                        .setPartitions(topic.partitions())
+                        .setReplicationFactor(topic.replicationFactor())
+                        .putAllConfig(copied(topic.config()))
+                        .setCompleteUntilMs(topic.completeUntilMillis());
+            return response.build();
+        });
+    }
+
+    @Override
+    public CompletionStage<StoredCut> cutStoredTopics(CutStoredTopicsRequest in) {
+        return stored().cut(in.getFoldersList()).thenApply(cut -> StoredCut.newBuilder()
+                .setUntilMs(cut.untilMillis())
+                .putAllLastWhole(cut.lastWhole())
+                .build());
+    }
+
+    @Override
+    public CompletionStage<RestoredPartition> restoreStoredPartition(RestoreStoredPartitionRequest in) {
+        StoredTopics.Cut cut =
+                new StoredTopics.Cut(in.getCut().getUntilMs(), in.getCut().getLastWholeMap());
+        return stored().restore(in.getFolder(), in.getTopic(), in.getPartition(), cut)
+                .thenApply(restored -> RestoredPartition.newBuilder()
+                        .setStartOffset(restored.startOffset())
+                        .setEndOffset(restored.endOffset())
+                        .setBytes(restored.bytes())
+                        .setAbortedTransactions(restored.abortedTransactions())
+                        .build());
     }
 
     private static List<ConfigOp> set(Map<String, String> config) {

@@ -19,6 +19,7 @@ import akkord.protocol.partition.LogAnswer;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.partition.TierStatus;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class LedLogs {
             // a new leader's high watermark may still lie below what consumers have read
             if (view.role() != PartitionView.Role.LEADER || !view.knowsCommittedEnd()) continue;
             if (!partition.lease().confirms(view)) continue;
+            if (view.log() != null && TierStatus.LOADING.equals(view.log().tiers())) continue;
             response.addLogsBuilder()
                     .setTopicId(view.topicId().toString())
                     .setPartition(view.partition().partition())
@@ -60,10 +62,10 @@ final class LedLogs {
     }
 
     CompletionStage<ReadBatchesResponse> read(ReadBatchesRequest wanted) {
-        return CompletableFuture.supplyAsync(() -> readNow(wanted), readers);
+        return CompletableFuture.supplyAsync(() -> readNow(wanted), readers).thenCompose(response -> response);
     }
 
-    private ReadBatchesResponse readNow(ReadBatchesRequest wanted) {
+    private CompletionStage<ReadBatchesResponse> readNow(ReadBatchesRequest wanted) {
         TopicImage topic = topic(wanted.getTopicId());
         TopicPartition name = new TopicPartition(topic.name(), wanted.getPartition());
         LocalPartition partition = context.leaders().partition(name);
@@ -78,10 +80,13 @@ final class LedLogs {
             throw new RefusedException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     name + " is not committed up to offset " + wanted.getBelow() + " now");
-        LogAnswer<ByteString> answer = LogAnswer.of(partition, () -> batches(log, wanted));
-        ReadBatchesResponse.Builder response = ReadBatchesResponse.newBuilder().setStartOffset(log.logStartOffset());
-        if (wanted.getOffset() >= response.getStartOffset()) response.setBatches(answer.orRefuse(name));
-        return response.build();
+        return LogAnswer.whenReady(partition, () -> batches(log, wanted), readers)
+                .thenApply(answer -> {
+                    ReadBatchesResponse.Builder response =
+                            ReadBatchesResponse.newBuilder().setStartOffset(log.logStartOffset());
+                    if (wanted.getOffset() >= response.getStartOffset()) response.setBatches(answer.orRefuse(name));
+                    return response.build();
+                });
     }
 
     private TopicImage topic(String id) {

@@ -46,6 +46,12 @@ final class FetchCall {
                     || (round.isFull() && round.bytes() > 0)
                     || round.isNews()
                     || !started.refused().isEmpty();
+            // Records that exist are returned also to a caller that waits for no new ones.
+            CompletionStage<?> remoteRead = !enough && round.bytes() == 0 && wait.isOver() ? round.remoteRead() : null;
+            if (remoteRead != null) {
+                share.giveBack();
+                return remoteRead.thenCompose(ready -> look(request, started, round.again(), share, wait));
+            }
             if (enough || wait.isOver()) return CompletableFuture.completedFuture(answer(round, started.refused()));
             share.giveBack();
             if (round.isFull()) return look(request, started, round.again(), share, wait);

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -73,11 +74,11 @@ final class FetchReads {
     private CompletionStage<StartPositions> start(FetchRequest request, long untilNanos) {
         return CompletableFuture.supplyAsync(
                         () -> System.nanoTime() - untilNanos < 0 && reader.awaitsCommittedEnd(request)
-                                ? Optional.<StartPositions>empty()
+                                ? Optional.<CompletableFuture<StartPositions>>empty()
                                 : Optional.of(started(request)),
                         files)
                 .thenCompose(started -> {
-                    if (started.isPresent()) return CompletableFuture.completedFuture(started.get());
+                    if (started.isPresent()) return started.get();
                     CompletableFuture<Void> again = new CompletableFuture<>();
                     after(LOOK_AGAIN_NANOS, () -> again.complete(null));
                     return again.thenCompose(later -> start(request, untilNanos));
@@ -87,16 +88,33 @@ final class FetchReads {
     /** @param positions to read on from @param refused partitions that cannot be read, in an answer of their own */
     record StartPositions(List<FetchPosition> positions, List<PartitionRead> refused) {}
 
-    private StartPositions started(FetchRequest request) {
+    private CompletableFuture<StartPositions> started(FetchRequest request) {
         if (request.getPartitionsCount() == 0)
             throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names no partitions");
-        List<FetchPosition> positions = new ArrayList<>();
-        List<PartitionRead> refused = new ArrayList<>();
         Isolation isolation = request.getUncommitted() ? Isolation.UNCOMMITTED : Isolation.COMMITTED;
+        List<CompletableFuture<FetchPosition>> starts = new ArrayList<>();
         for (PartitionFetch fetch : request.getPartitionsList()) {
             try {
-                positions.add(reader.start(fetch, request.getUntilEnd(), isolation));
+                starts.add(reader.start(fetch, request.getUntilEnd(), isolation, files));
             } catch (RefusedException refusal) {
+                starts.add(CompletableFuture.failedFuture(refusal));
+            }
+        }
+        return CompletableFuture.allOf(starts.toArray(CompletableFuture<?>[]::new))
+                .handle((done, failure) -> sorted(request, isolation, starts));
+    }
+
+    /** @param starts complete, one for each of the request's partitions */
+    private static StartPositions sorted(
+            FetchRequest request, Isolation isolation, List<CompletableFuture<FetchPosition>> starts) {
+        List<FetchPosition> positions = new ArrayList<>();
+        List<PartitionRead> refused = new ArrayList<>();
+        for (int i = 0; i < starts.size(); i++) {
+            try {
+                positions.add(starts.get(i).join());
+            } catch (CompletionException failed) {
+                if (!(failed.getCause() instanceof RefusedException refusal)) throw failed;
+                PartitionFetch fetch = request.getPartitions(i);
                 TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
                 FetchPosition nowhere = new FetchPosition(partition, TopicId.ZERO, -1, -1, Long.MAX_VALUE, isolation);
                 refused.add(PartitionReader.refused(nowhere, refusal.refusal()));
@@ -162,6 +180,8 @@ final class FetchReads {
         wait.forMore(
                 bytes,
                 more -> {
+                    CompletionStage<?> remoteRead = round.remoteRead();
+                    if (remoteRead != null) more.awaitRemote(remoteRead);
                     for (PartitionRead read : round.reads()) {
                         PartitionRead.WaitOn on = read.waitOn();
                         if (on != null) read.next().isolation().await(more, on.partition(), on.seen());

@@ -2,7 +2,10 @@ package akkord.protocol.services.fetch;
 
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.grpc.v1.FetchResponse;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** One read of all partitions of a fetch, in order. */
@@ -18,6 +21,18 @@ record FetchRound(List<PartitionRead> reads) {
      */
     boolean isFull() {
         return reads.stream().anyMatch(PartitionRead::isFull);
+    }
+
+    /** Completes when one of the partitions whose records were missing has got them from the object store; null if none was. */
+    @Nullable
+    CompletionStage<?> remoteRead() {
+        List<CompletableFuture<?>> pending = new ArrayList<>(0);
+        for (PartitionRead read : reads) {
+            CompletionStage<?> ready =
+                    read.waitOn() == null ? null : read.waitOn().remoteRead();
+            if (ready != null) pending.add(ready.toCompletableFuture());
+        }
+        return pending.isEmpty() ? null : CompletableFuture.anyOf(pending.toArray(CompletableFuture<?>[]::new));
     }
 
     /** Whether the response would advance the client's position, even without records. */

@@ -4,6 +4,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,12 @@ record PartitionRead(
         @Nullable WaitOn waitOn,
         @Nullable Refusal refusal) {
 
-    /** The partition's view from before the read, so that a wait misses no later append. */
-    record WaitOn(LocalPartition partition, PartitionView seen) {}
+    /**
+     * @param seen the partition's view from before the read, so that a wait misses no later append
+     * @param remoteRead completes when the records have arrived from the object store; null unless they were missing
+     */
+    record WaitOn(
+            LocalPartition partition,
+            PartitionView seen,
+            @Nullable CompletionStage<?> remoteRead) {}
 }

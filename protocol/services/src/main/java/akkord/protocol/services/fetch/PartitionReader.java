@@ -23,12 +23,15 @@ import akkord.protocol.partition.LogAnswer;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.partition.RemoteReadPendingException;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LocalLeaders;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Reads records of one partition out of its log, in the caller's thread: call it where blocking is allowed. */
 final class PartitionReader {
@@ -56,25 +59,35 @@ final class PartitionReader {
                         !local.view().knowsCommittedEnd() || !local.lease().confirms(local.view()));
     }
 
-    /** Where {@code fetch} begins. @throws RefusedException the partition cannot be read, or not from there */
-    FetchPosition start(PartitionFetch fetch, boolean untilEnd, Isolation isolation) {
+    /**
+     * Where {@code fetch} begins. Completes at once, unless that needs the object store; it then continues on {@code executor}.
+     * Throws or fails with a {@link RefusedException} if the partition cannot be read, or not from there.
+     */
+    CompletableFuture<FetchPosition> start(
+            PartitionFetch fetch, boolean untilEnd, Isolation isolation, Executor executor) {
         TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
         LocalPartition local = led.partition(partition);
         PartitionView view = local.view();
         if (untilEnd || fetch.getStart().hasLatest() || fetch.getStart().hasTimestampMs()) checkConfirmed(local, view);
-        long offset = LogAnswer.of(local, () -> offset(fetch.getStart(), view, isolation.end(view)))
-                .orRefuse(partition);
-        checkRange(local, offset, view);
-        long end = untilEnd ? isolation.end(view) : Long.MAX_VALUE;
-        return new FetchPosition(partition, view.topicId(), offset, offset, end, isolation);
+        return LogAnswer.whenReady(local, () -> offset(fetch.getStart(), view, isolation.end(view)), executor)
+                .thenApply(answer -> {
+                    long offset = answer.orRefuse(partition);
+                    checkRange(local, offset, view);
+                    long end = untilEnd ? isolation.end(view) : Long.MAX_VALUE;
+                    return new FetchPosition(partition, view.topicId(), offset, offset, end, isolation);
+                });
     }
 
     /** Reads at most {@code bytesMax} of log, but one batch at least if {@code atLeastOneBatch}. Never throws refusals. */
     PartitionRead read(FetchPosition from, int bytesMax, boolean atLeastOneBatch) {
         try {
             LocalPartition local = led.partition(from.partition(), from.topicId());
-            return LogAnswer.of(local, () -> read(from, local, bytesMax, atLeastOneBatch))
-                    .orRefuse(from.partition());
+            PartitionView seen = local.view();
+            LogAnswer<PartitionRead> answer = LogAnswer.of(local, () -> read(from, local, bytesMax, atLeastOneBatch));
+            return answer instanceof LogAnswer.Pending<PartitionRead> pending
+                    ? new PartitionRead(
+                            from, from, null, 0, false, new PartitionRead.WaitOn(local, seen, pending.ready()), null)
+                    : answer.orRefuse(from.partition());
         } catch (RefusedException refused) {
             return refused(from, refused.refusal());
         }
@@ -94,7 +107,7 @@ final class PartitionReader {
             throws IOException {
         PartitionView view = local.view();
         checkRange(local, from.offset(), view);
-        PartitionRead.WaitOn waitOn = new PartitionRead.WaitOn(local, view);
+        PartitionRead.WaitOn waitOn = new PartitionRead.WaitOn(local, view, null);
         long below = Math.min(from.isolation().end(view), from.end());
         PartitionRecords.Builder records = PartitionRecords.newBuilder()
                 .setTopic(from.partition().topic())
@@ -143,6 +156,10 @@ final class PartitionReader {
                     return new DecodedRecords(Math.max(slice.length(), decoded.bytes), decoded.nextOffset);
                 next = decoded.nextOffset;
                 passed += slice.length();
+            } catch (RemoteReadPendingException pending) {
+                // Keep the progress over skipped batches, whose chunks the cache may drop.
+                if (passed == 0 || records.getRecordsCount() > 0) throw pending;
+                break;
             }
         }
         return new DecodedRecords(0, next);
@@ -229,7 +246,7 @@ final class PartitionReader {
     private static long offset(Start start, PartitionView view, long end) throws IOException {
         return switch (start.getAtCase()) {
             case OFFSET -> start.getOffset();
-            case EARLIEST -> view.logStartOffset();
+            case EARLIEST -> view.earliestOffset();
             case LATEST -> end;
             case TIMESTAMP_MS -> byTime(start.getTimestampMs(), view, end);
             case AT_NOT_SET ->

@@ -8,6 +8,7 @@ import akkord.protocol.grpc.v1.TopicUsage;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.partition.TierStatus;
 import java.lang.management.ManagementFactory;
 import java.util.Collection;
 import java.util.List;
@@ -79,6 +80,12 @@ final class Usages {
                         .setHighWatermark(view.highWatermark())
                         .setLastStableOffset(view.lastStableOffset())
                         .setSizeBytes(bytes));
+        TierStatus tiers = view.log() == null ? null : view.log().tiers();
+        if (tiers != null && tiers.isLoaded())
+            usage.getPartitionsBuilder(usage.getPartitionsCount() - 1)
+                    .setRemoteBytes(tiers.remoteBytes())
+                    .setUploadLagBytes(tiers.lagBytes())
+                    .setUploadError(tiers.error());
     }
 
     /** One for each topic, by name. */

@@ -79,16 +79,23 @@ final class LocalQuery {
     private CompletionStage<Optional<Pair<Boolean, QueryResponse>>> next(boolean isOver) {
         if (isOver) return CompletableFuture.completedFuture(Optional.empty());
         return CompletableFuture.supplyAsync(
-                () -> {
-                    LocalPartition local = context.leaders().partition(partition);
-                    QueryResponse answer =
-                            LogAnswer.of(local, () -> step(local)).orRefuse(partition);
+                        () -> {
+                            LocalPartition local = context.leaders().partition(partition);
+                            SearchStep step = new SearchStep(context.settings().answerBytes(), left);
+                            long until = System.nanoTime()
+                                    + context.settings().tellEvery().toNanos();
+                            return LogAnswer.whenReady(local, () -> step(local, step, until), context.readers());
+                        },
+                        context.readers())
+                .thenCompose(read -> read)
+                .thenApply(read -> {
+                    QueryResponse answer = read.orRefuse(partition);
                     return Optional.of(Pair.create(answer.getProgress(0).getEnd(), answer));
-                },
-                context.readers());
+                });
     }
 
-    private QueryResponse step(LocalPartition local) throws IOException {
+    /** Is called again with the same {@code step} when records that it needed have arrived from the object store. */
+    private QueryResponse step(LocalPartition local, SearchStep step, long untilNanos) throws IOException {
         PartitionView view = local.view();
         // the first step fixes where the query ends
         boolean unconfirmed = search == null && !local.lease().confirms(view);
@@ -100,13 +107,14 @@ final class LocalQuery {
             throw new RefusedException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "it is not known yet what is committed of " + partition + "; retry");
+
         PartitionSearch known = search == null ? begin(log, view.logStartOffset(), readable) : search;
         search = known;
-        SearchStep step = new SearchStep(context.settings().answerBytes(), left);
-        long until = System.nanoTime() + context.settings().tellEvery().toNanos();
-        known.next(log, readable, step, new Turn(until)::shouldContinue);
+        boolean isStepOver = step.isFull() || (step.bytesRead() > 0 && System.nanoTime() - untilNanos >= 0);
+        if (!isStepOver) known.next(log, readable, step, new Turn(untilNanos)::shouldContinue);
+        QueryResponse answer = answer(log, known, step);
         left -= step.hits().size();
-        return answer(log, known, step);
+        return answer;
     }
 
     private PartitionSearch begin(LogReader log, long start, long readable) throws IOException {
@@ -156,7 +164,7 @@ final class LocalQuery {
                     .setTopic(partition.topic())
                     .setPartition(partition.partition())
                     .setRecord(record(hit)));
-        boolean isOver = now.isOver() || left == 0;
+        boolean isOver = now.isOver() || left == step.hits().size();
         QueryProgress.Builder progress = QueryProgress.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())

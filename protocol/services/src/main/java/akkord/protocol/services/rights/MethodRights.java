@@ -138,6 +138,9 @@ public final class MethodRights {
             row("Backups/ReadBatches").needsOnCluster(ALTER),
             row("Backups/RestoreGroup").needsOnCluster(ALTER),
             row("Backups/RestoreSettings").needsOnCluster(ALTER),
+            row("Backups/ListStoredTopics").needsOnCluster(ALTER),
+            row("Backups/CutStoredTopics").needsOnCluster(ALTER),
+            row("Backups/RestoreStoredPartition").needsOnCluster(ALTER),
             // metrics
             row("Monitor/Scrape").checks(MonitorRights::scrape),
             row("Monitor/MeasureNodes").needsOnCluster(DESCRIBE).shows(MonitorRights::nodes),

@@ -11,6 +11,7 @@ import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.partition.TierStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Describes topics from the metadata, with offsets and sizes for the partitions that this node leads. */
@@ -52,7 +53,18 @@ final class TopicDescriptions {
                 .setLogStartOffset(view.logStartOffset())
                 .setHighWatermark(view.highWatermark())
                 .setLastStableOffset(view.lastStableOffset());
-        if (view.log() != null) description.setSizeBytes(view.log().sizeBytes());
+        if (view.log() == null) return;
+        description.setSizeBytes(view.log().sizeBytes());
+        TierStatus tiers = view.log().tiers();
+        if (tiers != null && tiers.isLoaded())
+            description
+                    .getTiersBuilder()
+                    .setLocalStartOffset(view.localStartOffset())
+                    .setUploadOffset(tiers.uploadOffset())
+                    .setRemoteBytes(tiers.remoteBytes())
+                    .setRemoteSegments(tiers.remoteSegments())
+                    .setLagBytes(tiers.lagBytes())
+                    .setError(tiers.error());
     }
 
     private String offlineReason(PartitionImage image, @Nullable PartitionView view) {

@@ -10,6 +10,7 @@ import akkord.protocol.partition.PartitionView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -28,6 +29,7 @@ public final class FetchRound {
     private final List<Read> reads = new ArrayList<>();
     private long bytes;
     private boolean cutShort;
+    private List<CompletionStage<?>> remoteReads = List.of();
 
     /** Whether a partition has a result, such as an error, to return without waiting. */
     private boolean failed;
@@ -54,6 +56,11 @@ public final class FetchRound {
 
     List<Read> reads() {
         return reads;
+    }
+
+    /** Each completes when a partition's records have arrived from the object store. */
+    List<CompletionStage<?>> remoteReads() {
+        return remoteReads;
     }
 
     long bytes() {
@@ -101,6 +108,7 @@ public final class FetchRound {
         int atMost = terms.roomFor(wanted, bytes);
         LogAnswer<LogSlice> answer = leader.ask(() -> slice(leader, wanted.fetchOffset(), atMost, data));
         if (answer instanceof LogAnswer.Given<LogSlice> given) take(given.value(), data);
+        else if (answer instanceof LogAnswer.Pending<LogSlice> pending) awaitRemote(pending.ready());
         else if (answer instanceof LogAnswer.OutOfRange) refuse(data, leader.finalError(Errors.OFFSET_OUT_OF_RANGE));
         else refuse(data, Errors.KAFKA_STORAGE_ERROR);
     }
@@ -125,6 +133,11 @@ public final class FetchRound {
             slice.close();
             throw fault;
         }
+    }
+
+    private void awaitRemote(CompletionStage<?> ready) {
+        if (remoteReads.isEmpty()) remoteReads = new ArrayList<>();
+        remoteReads.add(ready);
     }
 
     private void take(LogSlice slice, PartitionData data) {

@@ -69,7 +69,8 @@ final class OffsetForLeaderEpochHandler implements RequestHandler<OffsetForLeade
      */
     private static long nextBatch(Leaders.Found.Leader leader, long offset) {
         LogAnswer<Long> next = leader.ask(() -> {
-            try (LogSlice slice = leader.log().read(offset, leader.view().logEndOffset(), 0, true)) {
+            try (LogSlice slice =
+                    leader.log().local().read(offset, leader.view().logEndOffset(), 0, true)) {
                 return slice.firstBatchOffset();
             }
         });

@@ -50,6 +50,7 @@ final class WaitingFetch {
         wait.forMore(
                 terms.bytesMin() - round.bytes(),
                 more -> {
+                    round.remoteReads().forEach(more::awaitRemote);
                     for (FetchRound.Read read : round.reads())
                         if (read.found() instanceof Leaders.Found.Leader leader) terms.await(more, leader);
                 },

@@ -19,6 +19,7 @@ import akkord.protocol.partition.PartitionCommand.FollowerFetched;
 import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.PendingFetch;
+import akkord.protocol.partition.TierStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -157,7 +159,7 @@ final class ReplicaFetchRound {
                 .setPartitionIndex(target.key().partition())
                 .setHighWatermark(view.highWatermark())
                 .setLastStableOffset(view.lastStableOffset())
-                .setLogStartOffset(view.logStartOffset())
+                .setLogStartOffset(view.localStartOffset())
                 .setAbortedTransactions(null)
                 .setRecords(MemoryRecords.EMPTY);
         return CompactionTag.write(data, leader.partition().compaction());
@@ -173,6 +175,12 @@ final class ReplicaFetchRound {
         if (partition == null || !isReplica(image, partition)) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
         PartitionData data = offsets(target, leader);
         FollowerAgreement agreement = agreement(leader, target.wanted());
+        TierStatus tiers = tiersToCompare(leader, partition, target.wanted());
+        if (tiers != null && !tiers.isLoaded()) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
+        if (tiers != null
+                && FollowerAgreement.lacksUnuploadedRecords(
+                        target.wanted().logStartOffset(), leader.view().localStartOffset(), tiers.uploadOffset()))
+            agreement = new FollowerAgreement.OutOfRange();
         boolean agreed = agreement == FollowerAgreement.Agreed.AGREED;
         if (!agreed && !stillLeads(leader)) return refusal(target, Errors.NOT_LEADER_OR_FOLLOWER);
         if (agreement instanceof FollowerAgreement.OutOfRange) fail(data, Errors.OFFSET_OUT_OF_RANGE);
@@ -180,12 +188,24 @@ final class ReplicaFetchRound {
         if (!agreed) return data;
         if (moved) tell(leader, target.wanted());
         // DeleteRecords waits for this follower, and an idle partition may have no other reason to respond.
-        if (target.lacksLogStart(leader.view().logStartOffset())) urgent = true;
+        if (target.lacksLogStart(leader.view().localStartOffset())) urgent = true;
         if (target.lacksCompaction(leader.partition().compaction())) urgent = true;
         if (!partition.inSyncReplicas().contains(session.node()))
             return catchUp(image, partition, leader, target, data);
         target.caughtUp();
         return withRecords(leader, target, data, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Null unless a follower of a tiered partition has deleted more than its leader, and is not known to be complete. An empty log
+     * never is: it has no epoch that shows its history.
+     */
+    private @Nullable TierStatus tiersToCompare(
+            Leaders.Found.Leader leader, PartitionImage partition, FetchPartition wanted) {
+        if (wanted.logStartOffset() <= leader.view().localStartOffset()) return null;
+        return wanted.lastFetchedEpoch() >= 0 && partition.reliesOn(session.node())
+                ? null
+                : leader.log().tiers();
     }
 
     private PartitionData catchUp(
@@ -221,8 +241,8 @@ final class ReplicaFetchRound {
     private static FollowerAgreement agreement(Leaders.Found.Leader leader, FetchPartition wanted) {
         PartitionView view = leader.view();
         return FollowerAgreement.check(
-                leader.log()::endOffsetForEpoch,
-                view.logStartOffset(),
+                leader.log().local()::endOffsetForEpoch,
+                view.localStartOffset(),
                 view.logEndOffset(),
                 wanted.fetchOffset(),
                 wanted.lastFetchedEpoch());
@@ -258,7 +278,7 @@ final class ReplicaFetchRound {
     private LogAnswer<LogSlice> slice(Leaders.Found.Leader leader, FetchPartition wanted, int bytesMax) {
         int atMost = Math.min(bytesMax, terms.roomFor(wanted, bytes));
         long end = leader.view().logEndOffset();
-        return leader.ask(() -> leader.log().read(wanted.fetchOffset(), end, atMost, bytes == 0));
+        return leader.ask(() -> leader.log().local().read(wanted.fetchOffset(), end, atMost, bytes == 0));
     }
 
     private void tell(Leaders.Found.Leader leader, FetchPartition wanted) {

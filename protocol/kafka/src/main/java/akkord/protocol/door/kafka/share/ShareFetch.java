@@ -97,6 +97,7 @@ final class ShareFetch {
 
     private void await(ShareFetchRound round, PendingFetch more) {
         for (ShareFetchRound.KeeperRequest asked : round.led()) terms.bytes().await(more, asked.leader());
+        round.remoteReads().forEach(more::awaitRemote);
         // Skip partitions whose records this round released: they are available, but too few.
         round.nothing().forEach(this::awaitAvailable);
     }

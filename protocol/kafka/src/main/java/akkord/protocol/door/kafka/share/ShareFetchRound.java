@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
@@ -46,6 +47,7 @@ final class ShareFetchRound {
     private final List<Read> reads = new ArrayList<>();
     private final List<KeeperRequest> led = new ArrayList<>();
     private final List<KeeperRequest> nothing = new ArrayList<>();
+    private final List<CompletionStage<?>> remoteReads = new ArrayList<>(0);
     private int emptyRetries;
     private int wave = 1;
     private long records;
@@ -223,6 +225,7 @@ final class ShareFetchRound {
                 bytes == 0,
                 terms.bytes().isCommitted());
         if (outcome.error() != Errors.NONE) refuse(asked.key(), outcome.error(), null);
+        if (outcome.remoteRead() != null) remoteReads.add(outcome.remoteRead());
         AcquiredSlice slice = outcome.slice();
         if (slice == null) return;
         if (slice.slice() == null) {
@@ -276,6 +279,11 @@ final class ShareFetchRound {
     /** The keeper requests that acquired nothing deliverable or failed with a retriable error. */
     List<KeeperRequest> nothing() {
         return nothing;
+    }
+
+    /** Each completes when a partition's records have arrived from the object store. */
+    List<CompletionStage<?>> remoteReads() {
+        return remoteReads;
     }
 
     long bytes() {

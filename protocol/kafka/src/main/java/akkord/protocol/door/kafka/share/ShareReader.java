@@ -27,8 +27,14 @@ final class ShareReader {
     private final ShareKeepers keepers;
     private final ShareGroups groups;
 
-    /** @param slice null where nothing could be read */
-    record Outcome(Errors error, @Nullable AcquiredSlice slice) {}
+    /**
+     * @param slice null where nothing could be read
+     * @param remoteRead completes when the records have arrived from the object store; null unless they were missing
+     */
+    record Outcome(
+            Errors error,
+            @Nullable AcquiredSlice slice,
+            @Nullable CompletionStage<?> remoteRead) {}
 
     ShareReader(Leaders leaders, ShareKeepers keepers, ShareGroups groups) {
         this.leaders = leaders;
@@ -68,16 +74,19 @@ final class ShareReader {
         @Override
         public CompletionStage<Long> find() {
             long known = reset.known(readable);
-            return CompletableFuture.completedFuture(known == Acquire.UNKNOWN ? search() : known);
+            return known == Acquire.UNKNOWN ? search() : CompletableFuture.completedFuture(known);
         }
 
         /** Searches the log by timestamp. Needed only once for a share-partition. */
-        private long search() {
-            LogAnswer<Optional<TimestampedOffset>> answer = leader.ask(() ->
-                    leader.log().firstAtOrAfter(reset.timestampMillis(System.currentTimeMillis()), readable.end()));
-            return answer instanceof LogAnswer.Given<Optional<TimestampedOffset>> found
-                    ? found.value().map(TimestampedOffset::offset).orElse(readable.end())
-                    : Acquire.UNKNOWN;
+        private CompletionStage<Long> search() {
+            long sinceMillis = reset.timestampMillis(System.currentTimeMillis());
+            return LogAnswer.whenReady(
+                            leader.partition(),
+                            () -> leader.log().firstAtOrAfter(sinceMillis, readable.end()),
+                            Runnable::run)
+                    .thenApply(answer -> answer instanceof LogAnswer.Given<Optional<TimestampedOffset>> found
+                            ? found.value().map(TimestampedOffset::offset).orElse(readable.end())
+                            : Acquire.UNKNOWN);
         }
     }
 
@@ -111,11 +120,13 @@ final class ShareReader {
             LogSlice bytes = slice.slice();
             leader.partition().traffic().fetched(bytes == null ? 0 : bytes.length());
             keepers.settle(member.id(), asked.share(), slice.offsets());
-            return new Outcome(Errors.NONE, slice);
+            return new Outcome(Errors.NONE, slice, null);
         }
         giveBackAll(member, asked.share(), ranges);
+        if (answer instanceof LogAnswer.Pending<AcquiredSlice> pending)
+            return new Outcome(Errors.NONE, null, pending.ready());
         // The log start offset has just advanced; the next acquire request passes it to the keeper.
         boolean isDeleted = answer instanceof LogAnswer.OutOfRange;
-        return new Outcome(isDeleted ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR, null);
+        return new Outcome(isDeleted ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR, null, null);
     }
 }

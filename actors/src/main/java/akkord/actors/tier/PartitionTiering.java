@@ -1,0 +1,177 @@
+package akkord.actors.tier;
+
+import akkord.persistence.tier.Manifest;
+import akkord.persistence.tier.PartitionObjects;
+import akkord.persistence.tier.RemoteLog;
+import akkord.persistence.tier.TierKey;
+import akkord.persistence.tier.core.RemoteSegment;
+import akkord.persistence.tier.core.TierCore;
+import akkord.persistence.tier.core.TierEffect;
+import akkord.persistence.tier.core.TierEvent;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.OffsetOutOfRangeException;
+import akkord.protocol.partition.PartitionView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link TierCore} of one partition that this node leads. Only used on the thread of {@link NodeTiers}, but for the store's tasks. */
+final class PartitionTiering {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionTiering.class);
+
+    private final NodeTiers node;
+    private final TierContext context;
+    private final Tiers.Leader leader;
+    private final TierKey key;
+    private final PartitionObjects objects;
+    private final TierCore core;
+    private boolean journalFails;
+
+    /** Since when closed segments have waited without any upload succeeding; -1 while none waits. */
+    private long stalledSinceMillis = -1;
+
+    PartitionTiering(NodeTiers node, TierContext context, Tiers.Leader leader, TierKey key) {
+        this.node = node;
+        this.context = context;
+        this.leader = leader;
+        this.key = key;
+        this.objects = new PartitionObjects(context.store(), key, context.settings());
+        this.core = new TierCore(context.settings().times());
+    }
+
+    TierKey key() {
+        return key;
+    }
+
+    Tiers.Leader leader() {
+        return leader;
+    }
+
+    TopicPartition partition() {
+        return leader.partition().view().partition();
+    }
+
+    void on(TierEvent event) {
+        if (event instanceof TierEvent.Uploaded) stalledSinceMillis = -1;
+        core.on(event, context.clock().millis());
+        advance();
+    }
+
+    void advance() {
+        PartitionView view = leader.partition().view();
+        if (view.log() != leader.log() || leader.log().isClosed()) return;
+        List<TierEffect> effects = core.next(
+                new LeaderLog(view, leader.log().local()),
+                leader.settings(),
+                context.clock().millis());
+        // A former leader's log may have been truncated while the core read it.
+        if (!leader.log().isClosed()) effects.forEach(this::run);
+    }
+
+    /** For how long uploads have been due without any succeeding. */
+    long stalledMillis(long nowMillis) {
+        if (leader.log().tiers().lagSegments() == 0
+                || !leader.settings().tiering().uploads()) stalledSinceMillis = -1;
+        else if (stalledSinceMillis < 0) stalledSinceMillis = nowMillis;
+        return stalledSinceMillis < 0 ? 0 : nowMillis - stalledSinceMillis;
+    }
+
+    private void run(TierEffect effect) {
+        if (effect instanceof TierEffect.Attach)
+            inJournal(context.catalogs()
+                    .attach(key.catalogId(), leader.leaderEpoch())
+                    .thenApply(TierEvent.Attached::new));
+        else if (effect instanceof TierEffect.Change change) change(change);
+        else if (effect instanceof TierEffect.ContinueFromStore from) continueFromStore(from);
+        else if (effect instanceof TierEffect.Publish publish)
+            leader.publish(new RemoteLog(key, publish.catalog(), node.reads()), publish.localStartOffset());
+        else if (effect instanceof TierEffect.Upload upload) inStore(TierCounts.Operation.COPY, () -> upload(upload));
+        else if (effect instanceof TierEffect.Tidy tidy) inStore(TierCounts.Operation.DELETE, () -> tidy(tidy));
+    }
+
+    private void change(TierEffect.Change change) {
+        inJournal(context.catalogs()
+                .require(
+                        key.catalogId(),
+                        replyTo -> new CatalogCommand.Change(
+                                leader.leaderEpoch(), change.basedOnVersion(), change.change(), replyTo))
+                .thenApply(persisted -> new TierEvent.Changed()));
+    }
+
+    private void inJournal(CompletionStage<? extends TierEvent> request) {
+        request.whenComplete((result, failure) -> node.execute(() -> {
+            if (failure != null && !journalFails && !leader.log().isClosed())
+                LOG.atInfo()
+                        .addKeyValue("partition", partition())
+                        .log("the list of remote segments is not available; will retry: {}", failure.getMessage());
+            journalFails = failure != null;
+            on(failure == null ? result : new TierEvent.JournalFailed());
+        }));
+    }
+
+    private void continueFromStore(TierEffect.ContinueFromStore from) {
+        long offset = from.catalog().endOffset();
+        node.producersAfter(
+                        key,
+                        CompletableFuture.completedFuture(
+                                Optional.ofNullable(from.catalog().segments().endingAt(offset))))
+                .thenCompose(producers -> leader.continueAt(from.logEndOffset(), offset, producers))
+                .thenRun(() -> node.execute(() -> on(new TierEvent.Continued())));
+    }
+
+    private interface StoreTask {
+        TierEvent run() throws IOException;
+    }
+
+    private void inStore(TierCounts.Operation operation, StoreTask task) {
+        node.upload(() -> {
+            if (leader.log().isClosed()) return;
+            TierEvent result = attempt(operation, task);
+            node.execute(() -> on(result));
+        });
+    }
+
+    private TierEvent attempt(TierCounts.Operation operation, StoreTask task) {
+        try {
+            return task.run();
+        } catch (OffsetOutOfRangeException deleted) {
+            LOG.debug("{}: a segment was deleted before its upload", partition(), deleted);
+        } catch (IOException | RuntimeException failure) {
+            if (leader.log().isClosed()) return new TierEvent.StoreFailed();
+            if (failure instanceof DamagedLogException damaged)
+                leader.partition().actor().tell(damaged.report());
+            leader.log().uploadEnded(String.valueOf(failure.getMessage()));
+            node.failed(operation, key, failure);
+        }
+        return new TierEvent.StoreFailed();
+    }
+
+    private TierEvent upload(TierEffect.Upload upload) throws IOException {
+        RemoteSegment segment = objects.upload(
+                leader.log().local(),
+                upload,
+                node.uploadRate(),
+                context.clock().millis(),
+                context.brokerSettings().now().integer("producer.id.expiration.ms"));
+        leader.log().uploadEnded("");
+        node.counts().succeeded(TierCounts.Operation.COPY, key.topic(), 1, segment.bytes());
+        return new TierEvent.Uploaded(segment);
+    }
+
+    private TierEvent tidy(TierEffect.Tidy tidy) throws IOException {
+        TopicImage topic = context.metadata().image().topic(key.topic()).orElse(null);
+        if (topic == null) return new TierEvent.StoreFailed();
+        objects.writeManifest(tidy.catalog(), Manifest.of(topic, tidy.catalog(), tidy.completeUntilMillis()));
+        if (tidy.sweeps())
+            node.counts().succeeded(TierCounts.Operation.DELETE, key.topic(), objects.sweep(tidy.catalog()), 0);
+        if (leader.log().tiers().lagSegments() == 0) leader.log().uploadEnded("");
+        return new TierEvent.Tidied();
+    }
+}

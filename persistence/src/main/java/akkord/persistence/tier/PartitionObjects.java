@@ -1,0 +1,100 @@
+package akkord.persistence.tier;
+
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.LogFiles;
+import akkord.persistence.log.producers.ProducerSnapshot;
+import akkord.persistence.log.producers.ProducerTable;
+import akkord.persistence.store.Content;
+import akkord.persistence.store.ObjectStore;
+import akkord.persistence.store.StoreException;
+import akkord.persistence.tier.core.Catalog;
+import akkord.persistence.tier.core.RemoteSegment;
+import akkord.persistence.tier.core.TierEffect;
+import akkord.protocol.partition.LogReader;
+import akkord.protocol.partition.LogSlice;
+import java.io.IOException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Writes and deletes the objects of one partition. All methods block. */
+public record PartitionObjects(ObjectStore store, TierKey key, TierSettings settings) {
+
+    /** Also matches the temporary names of a folder store. */
+    private static final Pattern SEGMENT = Pattern.compile("0(\\d{19})-(\\p{XDigit}{16})\\.(log|index)(\\.partial)?");
+
+    private static final Pattern MANIFEST = Pattern.compile("manifest-00(\\d{18})\\.json(\\.partial)?");
+
+    /**
+     * Uploads a local segment, or its first part, under a new name.
+     *
+     * @param producerExpiryMillis producers that have been idle for so long are left out of the producer state
+     * @throws DamagedLogException the local segment is damaged; nothing was uploaded
+     */
+    public RemoteSegment upload(
+            LogReader log, TierEffect.Upload upload, DiskRate rate, long nowMillis, long producerExpiryMillis)
+            throws IOException {
+        ProducerTable producers = new ProducerTable(settings.producersMax());
+        RemoteSegment previous = upload.previous();
+        if (previous != null && previous.endOffset() == upload.from()) producers.load(producersOrNone(previous));
+        try (LogSlice slice = log.read(upload.from(), upload.segment().endOffset(), Integer.MAX_VALUE, true)) {
+            if (slice.length() == 0)
+                throw new IOException("the log has no batch at offset " + upload.from() + " any more");
+            SegmentSurvey survey = new SegmentSurvey(log, slice, producers, nowMillis);
+            survey.run(settings.chunkBytes());
+            producers.expire(nowMillis, producerExpiryMillis);
+            SegmentIndex index = survey.index(previous);
+            long id = RemoteSegment.id(
+                    upload.catalogVersion(), ThreadLocalRandom.current().nextInt());
+            RemoteSegment segment = survey.segment(upload.from(), upload.segment(), id, index);
+            byte[] indexObject = index.encode(segment, survey.trailer());
+            store.put(key.batches(segment), survey.content(rate));
+            store.put(key.index(segment), Content.of(indexObject));
+            return segment;
+        }
+    }
+
+    /** One lost object must not stop all later uploads. */
+    private ProducerSnapshot producersOrNone(RemoteSegment segment) throws IOException {
+        try {
+            return producersAfter(segment);
+        } catch (StoreException failed) {
+            if (failed.kind() != StoreException.Kind.BAD_OBJECT) throw failed;
+            LogFiles.LOG.warn("the next upload has no state of earlier producers: {}", failed.getMessage());
+            return ProducerSnapshot.EMPTY;
+        }
+    }
+
+    /** The state of the idempotent producers at the segment's end. */
+    public ProducerSnapshot producersAfter(RemoteSegment segment) throws IOException {
+        return SegmentTrailer.fetch(store, key, segment).producers();
+    }
+
+    /** Each version of the catalog has its own manifest and the highest counts, so a deposed leader cannot overwrite it. */
+    public void writeManifest(Catalog catalog, Manifest manifest) throws IOException {
+        store.put(key.manifest(catalog.version()), Content.of(manifest.encode()));
+    }
+
+    /**
+     * Deletes the orphans and the earlier manifests, and returns their number. Objects with other names stay. Write the catalog's
+     * manifest first.
+     */
+    public int sweep(Catalog catalog) throws IOException {
+        int[] deleted = {0};
+        store.list(key.folder(), object -> {
+            if (!isObsolete(object.substring(key.folder().length()), catalog)) return;
+            store.delete(object);
+            deleted[0]++;
+        });
+        return deleted[0];
+    }
+
+    private static boolean isObsolete(String name, Catalog catalog) {
+        Matcher segment = SEGMENT.matcher(name);
+        if (segment.matches())
+            return catalog.isOrphan(
+                    Long.parseUnsignedLong(segment.group(1)), Long.parseUnsignedLong(segment.group(2), 16));
+        Matcher manifest = MANIFEST.matcher(name);
+        return manifest.matches() && Long.parseLong(manifest.group(1)) < catalog.version();
+    }
+}

@@ -1,0 +1,425 @@
+package akkord.persistence.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.persistence.log.file.DiskRate;
+import akkord.persistence.log.file.Force;
+import akkord.persistence.log.producers.ProducerEntry;
+import akkord.persistence.store.Content;
+import akkord.persistence.store.FolderStore;
+import akkord.persistence.tier.Manifest;
+import akkord.persistence.tier.PartitionObjects;
+import akkord.persistence.tier.RemoteLog;
+import akkord.persistence.tier.RemoteReads;
+import akkord.persistence.tier.StoreRestore;
+import akkord.persistence.tier.TierKey;
+import akkord.persistence.tier.TierSettings;
+import akkord.persistence.tier.TieredLog;
+import akkord.persistence.tier.core.Catalog;
+import akkord.persistence.tier.core.CatalogChange;
+import akkord.persistence.tier.core.RemoteSegment;
+import akkord.persistence.tier.core.SegmentList;
+import akkord.persistence.tier.core.TierEffect;
+import akkord.protocol.backup.StoredTopics;
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.partition.AbortedTransaction;
+import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.LogReader;
+import akkord.protocol.partition.LogReader.StoredFile;
+import akkord.protocol.partition.LogSlice;
+import akkord.protocol.partition.OffsetOutOfRangeException;
+import akkord.protocol.partition.RemoteReadException;
+import akkord.protocol.partition.RemoteReadPendingException;
+import akkord.protocol.transaction.TransactionMarker;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real log whose closed segments are uploaded to a folder, compared with an untiered log of the same batches. */
+class TieredLogTest {
+
+    private static final TierKey KEY = new TierKey("cluster", TestLogs.TOPIC, 0, 0);
+    private static final int CHUNK_BYTES = 500;
+
+    @TempDir
+    Path folder;
+
+    private final List<Runnable> downloads = new ArrayList<>();
+    private final Random random = new Random(54);
+    private boolean holdsDownloads;
+    private LogEnvironment environment;
+    private PartitionLog log;
+    private PartitionLog twin;
+    private FolderStore store;
+    private PartitionObjects objects;
+    private RemoteReads reads;
+    private TieredLog tiered;
+    private Catalog catalog = Catalog.EMPTY.attached(0);
+
+    @BeforeEach
+    void open() throws IOException {
+        environment = TestLogs.environment(folder, new Force() {
+            @Override
+            public void file(Path path, FileChannel channel) {}
+
+            @Override
+            public void folder(Path path) {}
+        });
+        log = TestLogs.open(environment, "segment.bytes", "2000");
+        twin = environment.openLog(
+                new TopicPartition("twin", 0), new TopicId(3, 4), TestLogs.settings("segment.bytes", "3000"));
+        store = new FolderStore(Files.createDirectory(folder.resolve("store")), "");
+        TierSettings settings = TierSettings.from(ConfigFactory.parseString(
+                        "akkord.store { chunk-size = " + CHUNK_BYTES + ", cache-size = 8000, read-ahead = 1000 }")
+                .withFallback(ConfigFactory.defaultReference()));
+        objects = new PartitionObjects(store, KEY, settings);
+        Executor threads = task -> {
+            if (holdsDownloads) downloads.add(task);
+            else CompletableFuture.runAsync(task);
+        };
+        reads = new RemoteReads(
+                store,
+                folder.resolve("cache"),
+                settings,
+                TestLogs.TIMES,
+                threads,
+                DiskRate.of(() -> 1e12),
+                new RemoteReads.Listener() {
+                    @Override
+                    public void fetched(TierKey key, long bytes) {}
+
+                    @Override
+                    public void failed(TierKey key, Exception why) {}
+                });
+        tiered = new TieredLog(log.reader());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        environment.close();
+    }
+
+    private void append(ByteBuffer batch) throws IOException {
+        twin.append(new ByteBuffer[] {batch.duplicate()}, 0);
+        log.append(new ByteBuffer[] {batch}, 0);
+    }
+
+    /** Batches with timestamps out of order, some larger than a chunk. */
+    private void fill(int count) throws IOException {
+        for (int i = 0; i < count; i++)
+            append(Batches.batch(
+                    log.logEndOffset(),
+                    1 + random.nextInt(3),
+                    random.nextInt(10) == 0 ? 700 : 40,
+                    1000 + log.logEndOffset() + random.nextInt(100),
+                    0));
+    }
+
+    private RemoteSegment upload(StoredFile file) throws IOException {
+        RemoteSegment last =
+                catalog.segments().isEmpty() ? null : catalog.segments().last();
+        return objects.upload(
+                log.reader(),
+                new TierEffect.Upload(catalog.version(), catalog.endOffset(), file, last),
+                DiskRate.of(() -> 1e12),
+                0,
+                Long.MAX_VALUE);
+    }
+
+    private List<StoredFile> closed() throws IOException {
+        return log.reader()
+                .closedFiles(catalog.endOffset(), log.producers().lastStableOffset(log.logEndOffset()), 1000);
+    }
+
+    private void tier() throws IOException {
+        for (StoredFile file : closed())
+            change(new CatalogChange(catalog.startOffset(), Long.MAX_VALUE, SegmentList.of(upload(file))));
+        log.advanceLogStart(catalog.endOffset());
+        assertThat(log.logStartOffset()).isPositive();
+    }
+
+    private void change(CatalogChange change) {
+        catalog = catalog.changed(change);
+        tiered.show(new RemoteLog(KEY, catalog, reads));
+    }
+
+    /** The tiered log, with each read repeated until it is no longer pending. */
+    private LogReader waiting() {
+        return (LogReader) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {LogReader.class}, (proxy, method, arguments) -> {
+                    while (true) {
+                        try {
+                            return method.invoke(tiered, arguments);
+                        } catch (InvocationTargetException failed) {
+                            if (!(failed.getCause() instanceof RemoteReadPendingException pending))
+                                throw failed.getCause();
+                            pending.ready().toCompletableFuture().join();
+                        }
+                    }
+                });
+    }
+
+    private static ByteBuffer bytes(LogReader reader, long from, long below, int maxBytes) throws IOException {
+        ByteBuffer all = ByteBuffer.allocate(1 << 17);
+        for (long offset = from; offset < below; ) {
+            try (LogSlice slice = reader.read(offset, below, maxBytes, true)) {
+                slice.copyTo(all);
+                offset = slice.endOffset();
+            }
+        }
+        return all.flip();
+    }
+
+    private Path object(int segment, String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(folder.resolve("store"))) {
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .sorted()
+                    .toList()
+                    .get(segment);
+        }
+    }
+
+    @Test
+    void readersGetTheSameBytesFromEveryOffsetThroughASmallCache() throws IOException {
+        fill(200);
+        tier();
+
+        for (long from = 0; from < log.logEndOffset(); from += 37)
+            assertThat(bytes(waiting(), from, log.logEndOffset(), 1 + random.nextInt(900)))
+                    .isEqualTo(bytes(twin.reader(), from, log.logEndOffset(), 5000));
+        assertThat(reads.cachedBytes()).isBetween(1L, 8000L);
+        assertThat(tiered.tiers().totalBytes()).isEqualTo(twin.reader().sizeBytes());
+    }
+
+    @Test
+    void searchesByTimeFindTheSameRecordsAlsoAfterADeletion() throws IOException {
+        fill(150);
+        tier();
+        for (long start : new long[] {0, 41}) {
+            change(new CatalogChange(start, Long.MAX_VALUE, SegmentList.EMPTY));
+            twin.advanceLogStart(start);
+            for (long below = start + 1; below <= log.logEndOffset(); below += 7) {
+                long time = 990 + random.nextInt(420);
+                assertThat(waiting().firstAtOrAfter(time, below))
+                        .isEqualTo(twin.reader().firstAtOrAfter(time, below));
+                assertThat(waiting().maxTimestamp(below))
+                        .isEqualTo(twin.reader().maxTimestamp(below));
+            }
+        }
+        assertThat(tiered.earliestOffset()).isEqualTo(41);
+        assertThatThrownBy(() -> tiered.read(40, 100, 100, true)).isInstanceOf(OffsetOutOfRangeException.class);
+    }
+
+    /** redpanda#7819. */
+    @Test
+    void abortedTransactionsAreKnownOnBothSidesOfEveryBorder() throws IOException {
+        int[] sequences = new int[3];
+        int[] numbers = new int[3];
+        for (int i = 0; i < 300; i++) {
+            int producer = random.nextInt(3);
+            if (random.nextInt(8) > 0)
+                append(ProducerBatches.inTransaction(log.logEndOffset(), 1, producer, 0, sequences[producer]++));
+            else append(ProducerBatches.marker(log, producer, 0, numbers[producer]++, random.nextInt(3) == 0));
+        }
+        append(ProducerBatches.inTransaction(log.logEndOffset(), 1, 0, 0, sequences[0]++));
+        fill(40);
+        for (int producer = 0; producer < 3; producer++)
+            append(ProducerBatches.marker(log, producer, 0, numbers[producer], false));
+        tier();
+
+        assertThat(waiting().abortedTransactions(log.logStartOffset() - 1, log.logStartOffset()))
+                .isNotEmpty();
+        for (long from = 0; from < log.logEndOffset(); from += 3) {
+            long below = Math.min(log.logEndOffset(), from + 1 + random.nextInt(60));
+            assertThat(waiting().abortedTransactions(from, below))
+                    .isEqualTo(twin.reader().abortedTransactions(from, below));
+        }
+        assertThat(objects.producersAfter(catalog.segments().last()).entries())
+                .hasSize(3)
+                .noneMatch(ProducerEntry::isInTransaction);
+    }
+
+    @Test
+    void theProducerStateOfASegmentIncludesThatOfEarlierOnes() throws IOException {
+        append(ProducerBatches.batch(0, 2, 7, 0, 0));
+        fill(100);
+        tier();
+
+        assertThat(objects.producersAfter(catalog.segments().last()).entries())
+                .singleElement()
+                .matches(entry -> entry.producerId() == 7 && entry.lastSequence() == 1);
+    }
+
+    @Test
+    void localRecordsAreReadWhileTheCatalogOrTheStoreKeepsOthersWaiting() throws IOException {
+        fill(100);
+        tier();
+        TieredLog loading = new TieredLog(log.reader());
+        holdsDownloads = true;
+
+        for (TieredLog reader : List.of(loading, tiered)) {
+            assertThatThrownBy(() -> reader.read(0, 10, 100, true)).isInstanceOf(RemoteReadPendingException.class);
+            assertThat(bytes(reader, log.logStartOffset(), log.logEndOffset(), 500)
+                            .remaining())
+                    .isPositive();
+        }
+        assertThatThrownBy(loading::earliestOffset).isInstanceOf(RemoteReadPendingException.class);
+        assertThat(downloads).hasSize(1);
+    }
+
+    @Test
+    void aFormerLeadersReaderDoesNotSkipRecordsThatItsCatalogLacks() throws IOException {
+        fill(100);
+        tier();
+        long uploaded = log.logStartOffset();
+        fill(100);
+        tiered.close();
+        log.advanceLogStart(log.logEndOffset() - 1);
+
+        assertThatThrownBy(() -> tiered.read(uploaded, log.logEndOffset(), 100, true))
+                .isInstanceOf(RemoteReadException.class);
+    }
+
+    @Test
+    void objectsThatWereChangedOrRemovedGiveAnErrorThatNamesThem() throws IOException {
+        fill(200);
+        tier();
+        List<Path> bad = List.of(
+                object(0, ".log"), object(1, ".log"), object(2, ".index"), object(3, ".index"), object(4, ".log"));
+        byte[] changed = Files.readAllBytes(bad.get(0));
+        // the base offset, which the batch's own checksum does not cover
+        changed[7] ^= 1;
+        Files.write(bad.get(0), changed);
+        Files.write(bad.get(1), new byte[3]);
+        Files.copy(object(5, ".index"), bad.get(2), StandardCopyOption.REPLACE_EXISTING);
+        Files.delete(bad.get(3));
+        Files.delete(bad.get(4));
+
+        for (int i = 0; i < bad.size(); i++) {
+            long offset = catalog.segments().get(i).baseOffset();
+            assertThatThrownBy(() -> waiting().read(offset, offset + 1, 100, true))
+                    .isInstanceOf(RemoteReadException.class)
+                    .hasMessageContaining(bad.get(i).toString());
+        }
+        long intact = catalog.segments().get(5).baseOffset();
+        assertThat(bytes(waiting(), intact, log.logEndOffset(), 500))
+                .isEqualTo(bytes(twin.reader(), intact, log.logEndOffset(), 500));
+    }
+
+    @Test
+    void aDamagedLocalSegmentIsNotUploaded() throws IOException {
+        fill(60);
+        try (FileChannel file = FileChannel.open(log.state().segments()[0].path(), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {-1, -1}), 70);
+        }
+
+        assertThatThrownBy(() -> upload(closed().get(0))).isInstanceOf(DamagedLogException.class);
+        assertThat(store.folders("")).isEmpty();
+    }
+
+    private static void write(PartitionLog partition, long producerId) throws IOException {
+        partition.append(
+                new ByteBuffer[] {ProducerBatches.inTransaction(partition.logEndOffset(), 1, producerId, 0, 0)}, 0);
+    }
+
+    private static void commit(PartitionLog partition, long producerId, long atMillis) throws IOException {
+        ByteBuffer marker =
+                partition.producers().marker(new TransactionMarker(producerId, (short) 0, 0, true), atMillis);
+        RecordBatch.setBaseOffset(marker, 0, partition.logEndOffset());
+        RecordBatch.setPartitionLeaderEpoch(marker, 0, 0);
+        partition.append(new ByteBuffer[] {marker}, 0);
+    }
+
+    private void uploadWithManifest(PartitionLog partition, int number, long completeUntilMillis) throws IOException {
+        PartitionObjects ofPartition = new PartitionObjects(store, KEY.withPartition(number), objects.settings());
+        StoredFile file =
+                partition.reader().closedFiles(0, partition.logEndOffset(), 1).get(0);
+        RemoteSegment segment = ofPartition.upload(
+                partition.reader(),
+                new TierEffect.Upload(1, 0, file, null),
+                DiskRate.of(() -> 1e12),
+                0,
+                Long.MAX_VALUE);
+        ofPartition.writeManifest(catalog, new Manifest(1, "orders", 2, 1, Map.of(), 0, segment, completeUntilMillis));
+    }
+
+    @Test
+    void aRestoreKeepsATransactionInAllPartitionsOrInNone() throws IOException {
+        for (long producerId = 1; producerId <= 3; producerId++) write(log, producerId);
+        write(twin, 1);
+        write(twin, 2);
+        commit(log, 1, 100);
+        commit(twin, 1, 100);
+        commit(log, 2, 199);
+        // The second partition is uploaded up to here: it lacks the marker of 2 and the record of 3.
+        twin.roll();
+        commit(twin, 2, 201);
+        write(twin, 3);
+        commit(twin, 3, 300);
+        commit(log, 3, 300);
+        log.roll();
+        uploadWithManifest(log, 0, 400);
+        uploadWithManifest(twin, 1, 200);
+        StoreRestore restore = new StoreRestore(store);
+
+        String source = restore.list("").get(0).folder();
+        StoredTopics.Cut cut = restore.cut(List.of(source));
+
+        assertThat(cut).isEqualTo(new StoredTopics.Cut(200, Map.of(2L, 0)));
+        assertThat(restore.copy(source, new TierKey("new", TestLogs.TOPIC, 1, 1), 1, cut)
+                        .abortedTransactions())
+                .isZero();
+        TierKey target = new TierKey("new", TestLogs.TOPIC, 1, 0);
+        tiered.show(new RemoteLog(
+                target,
+                catalog.withSegments(restore.copy(source, target, 1, cut).segments()),
+                reads));
+        log.truncateFullyAndStartAt(6);
+        assertThat(waiting().abortedTransactions(0, 6)).containsExactly(new AbortedTransaction(3, 2, 5));
+        assertThatThrownBy(() -> restore.cut(List.of("../" + source)))
+                .hasMessageContaining("is not the folder of a topic");
+    }
+
+    @Test
+    void aSweepDeletesOnlyOrphansOfItsOwnPartitionAndTime() throws IOException {
+        fill(100);
+        upload(closed().get(0));
+        tier();
+        Catalog deposed = catalog;
+        catalog = catalog.attached(1);
+        fill(60);
+        RemoteSegment ofTheNextLeader = upload(closed().get(0));
+        String foreign = object(0, ".log").getFileName().toString();
+        store.put(new TierKey("other", TestLogs.TOPIC, 0, 0).topicFolder() + "0/" + foreign, Content.of(new byte[1]));
+        store.put(KEY.topicFolder() + "0/notes.txt", Content.of(new byte[1]));
+
+        assertThat(objects.sweep(deposed)).isEqualTo(2);
+
+        change(new CatalogChange(0, Long.MAX_VALUE, SegmentList.of(ofTheNextLeader)));
+        log.advanceLogStart(catalog.endOffset());
+        assertThat(objects.sweep(catalog)).isZero();
+        assertThat(bytes(waiting(), 0, log.logEndOffset(), 900))
+                .isEqualTo(bytes(twin.reader(), 0, log.logEndOffset(), 900));
+    }
+}
