@@ -4,6 +4,7 @@ import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Creates topics: names, counts, replicas and settings as Kafka checks them. */
@@ -77,8 +79,13 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                     throw new RefusedException(refusal);
                 });
             checkName(topic);
-            TopicConfigSchema.validate(topic.config()).ifPresent(refusal -> {
-                throw new RefusedException(refusal);
+            TopicConfigSchema.validate(topic.config())
+                    .or(() -> TieredTopics.validate(Map.of(), topic.config(), rules.settings()))
+                    .or(() -> TieredTopics.isEnabled(topic.config())
+                            ? Feature.TIERED_STORAGE.refusalAt(state.featureLevel())
+                            : Optional.empty())
+                    .ifPresent(refusal -> {
+                        throw new RefusedException(refusal);
             });
             RoutingChecks.check(topic.config(), partitionCount(topic), state.featureLevel());
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);

@@ -67,7 +67,8 @@ public final class ProduceCall {
     private final TransactionsSettings transactions;
     private final MetadataCache metadata;
     private final ProducerIds ids;
-    private final Routers routers; Supplier<PayloadContext> payloads;
+    private final Routers routers;
+ private final Supplier<PayloadContext> payloads;
     private final KeylessTurns turns = new KeylessTurns();
     private final SharedProducer shared = new SharedProducer(this::producer);
 
