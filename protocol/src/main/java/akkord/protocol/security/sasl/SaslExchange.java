@@ -22,6 +22,12 @@ public interface SaslExchange {
     /** Throws, or fails with, {@link AuthenticationException}. Never blocks. */
     CompletionStage<Reply> next(String message);
 
+    /** SCRAM-SHA-256 for a user who was named before, as in PostgreSQL's protocol. The name in the messages is ignored. */
+    static SaslExchange scramOf(String user, Authenticator authenticator) {
+        return new ScramExchange(
+                ScramMechanism.SCRAM_SHA_256, Objects.requireNonNull(authenticator.passwords()), Nonces.next(), user);
+    }
+
     /** @param mechanism one of the authenticator's */
     static SaslExchange of(Mechanism mechanism, Authenticator authenticator) {
         return switch (mechanism) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ScramExchange implements SaslExchange {
 
     private static final Pattern FIRST = Pattern.compile(
-            "[ny],(?:a=(?<authorized>[^,]*+))?,(?:m=[^,]++,)?(?<bare>n=(?<user>[^,]++),r=(?<nonce>[^,]++)(?<extensions>.*+))",
+            "[ny],(?:a=(?<authorized>[^,]*+))?,(?:m=[^,]++,)?(?<bare>n=(?<user>[^,]*+),r=(?<nonce>[^,]++)(?<extensions>.*+))",
             Pattern.DOTALL);
     private static final Pattern LAST = Pattern.compile(
             "(?<required>c=[^,]*+,r=(?<nonce>[^,]++))(?<extensions>.*),p=(?<proof>[A-Za-z0-9+/]++={0,2})",
@@ -34,12 +34,21 @@ final class ScramExchange implements SaslExchange {
     private final ScramMechanism mechanism;
     private final Passwords passwords;
     private final String serverNonce;
+
+    /** Null if the client's first message names the user. */
+    private final @Nullable String namedUser;
+
     private @Nullable Challenge challenge;
 
     /** @param transcript the first two messages, as both sides sign them */
     private record Challenge(String user, String nonce, String transcript) {}
 
     ScramExchange(ScramMechanism mechanism, Passwords passwords, String serverNonce) {
+        this(mechanism, passwords, serverNonce, null);
+    }
+
+    ScramExchange(ScramMechanism mechanism, Passwords passwords, String serverNonce, @Nullable String namedUser) {
+        this.namedUser = namedUser;
         this.mechanism = mechanism;
         this.passwords = passwords;
         this.serverNonce = serverNonce;
@@ -52,7 +61,8 @@ final class ScramExchange implements SaslExchange {
     }
 
     private SaslExchange.Reply first(Matcher message) {
-        String user = SaslNames.unescaped(message.group("user"));
+        String user = namedUser != null ? namedUser : SaslNames.unescaped(message.group("user"));
+        if (user.isEmpty()) throw unexpected();
         String authorized = message.group("authorized");
         // Kafka does not unescape the authorization id.
         if (!user.equals(authorized)) SaslNames.checkSame(SaslNames.unescaped(authorized), user);
@@ -94,9 +104,12 @@ final class ScramExchange implements SaslExchange {
 
     private Matcher parts(Pattern pattern, String message) {
         Matcher parts = pattern.matcher(message);
-        if (!parts.matches())
-            throw new AuthenticationException("the message is not the next one of " + mechanism.saslName());
+        if (!parts.matches()) throw unexpected();
         return parts;
+    }
+
+    private AuthenticationException unexpected() {
+        return new AuthenticationException("the message is not the next one of " + mechanism.saslName());
     }
 
     private static String base64(byte[] bytes) {

@@ -7,6 +7,7 @@ import akkord.protocol.security.User;
 import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.security.authentication.Identity;
 import akkord.protocol.security.listener.ListenerSecurity;
+import akkord.protocol.security.sasl.SaslExchange;
 import akkord.protocol.services.common.GrpcStatuses;
 import com.google.common.hash.Hashing;
 import io.grpc.Status;
@@ -19,12 +20,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates the clients of one listener. As at a Kafka listener, SASL_PLAINTEXT and SASL_SSL require a password or a token, SSL
  * takes the user from the certificate, and at PLAINTEXT every client is anonymous. The last two ignore passwords and tokens. Any thread.
  */
 public final class Logins {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
 
     private final ListenerSecurity listener;
     private final MetadataCache metadata;
@@ -50,6 +55,29 @@ public final class Logins {
         if (request.credentials() instanceof Credentials.Token token) return delayIfRefused(byToken(request, token));
         return CompletableFuture.failedFuture(
                 new AuthenticationException("this port needs credentials: a user name and password, or a token"));
+    }
+
+    /** Only for a listener that has the mechanism SCRAM-SHA-256. A refusal is logged, and delayed like that of a password. */
+    public ScramLogin scram(LoginRequest request, String name) {
+        User checked = user(name);
+        SaslExchange exchange = SaslExchange.scramOf(name, listener.authenticator());
+        return message -> delayIfRefused(
+                        CompletableFuture.completedFuture(message).thenCompose(exchange::next))
+                .handle((reply, failure) -> {
+                    if (failure != null) throw logged(request, failure);
+                    Identity identity = reply.identity();
+                    return new ScramLogin.Reply(
+                            reply.text(),
+                            identity == null
+                                    ? null
+                                    : login(request, identity, () -> Objects.equals(checked, user(name)), message));
+                });
+    }
+
+    private static RuntimeException logged(LoginRequest request, Throwable failure) {
+        if (GrpcStatuses.cause(failure) instanceof AuthenticationException refused)
+            LOG.info("refusing the login of {}: {}", request.address().getHostAddress(), refused.reason());
+        return refusal(failure);
     }
 
     /** Converts a failure of {@link #check} to UNAUTHENTICATED, or to UNAVAILABLE if the client may try again. */
@@ -89,7 +117,7 @@ public final class Logins {
         });
     }
 
-    private CompletionStage<Login> delayIfRefused(CompletionStage<Login> check) {
+    private <T> CompletionStage<T> delayIfRefused(CompletionStage<T> check) {
         return check.exceptionallyCompose(refused -> {
             long millis = listener.settings().number("connection.failed.authentication.delay.ms");
             return check.whenCompleteAsync(
