@@ -5,9 +5,11 @@ setlocal DisableDelayedExpansion
 
 for %%D in ("%~dp0..") do set "ROOT=%%~fD"
 set "JARS=%ROOT%\lib\*"
+set "SQL_JARS=%ROOT%\lib\sql"
 set "OPTIONS_FILE=%ROOT%\conf\jvm.options"
 if exist "%OPTIONS_FILE%" goto java
 set "JARS=%ROOT%\sharding\target\*;%ROOT%\sharding\target\lib\*"
+set "SQL_JARS=%ROOT%\sharding\target\sql-lib"
 set "OPTIONS_FILE=%ROOT%\bin\jvm.options"
 if exist "%ROOT%\sharding\target\lib" goto java
 echo akkord: must be built once: run 'mvn package -DskipTests' in "%ROOT%" 1>&2
@@ -37,7 +39,7 @@ for /f "usebackq eol=# delims=" %%O in ("%OPTIONS_FILE%") do call :option "%%O"
 set OPTIONS=%OPTIONS% %AKKORD_JVM_OPTS%
 
 :run
-"%JAVA%" -cp "%JARS%" --enable-native-access=ALL-UNNAMED -Djava.awt.headless=true "-Dprogram.home=%ROOT%" %OPTIONS% akkord.sharding.Main %*
+"%JAVA%" -cp "%JARS%" --enable-native-access=ALL-UNNAMED -Djava.awt.headless=true "-Dprogram.home=%ROOT%" "-Dprogram.sql-libraries=%SQL_JARS%" %OPTIONS% akkord.sharding.Main %*
 exit /b %ERRORLEVEL%
 
 :unavailable

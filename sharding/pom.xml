@@ -14,6 +14,10 @@
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-postgres</artifactId></dependency>
+    <!-- only for the class path, which the SQL engine's process inherits -->
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-engine</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-sharding-typed_${scala.binary}</artifactId></dependency>
     <!-- only to compile against: its own classes are for Java 5, which no class archive takes, so that each start would
          verify them anew (a tenth of its time); they are compiled below from the sources it publishes -->
@@ -101,6 +105,20 @@
                   <outputDirectory>${picocli.sources}</outputDirectory>
                 </artifactItem>
               </artifactItems>
+            </configuration>
+          </execution>
+          <!-- apart from the others, because only the SQL engine's process has it on its class path -->
+          <execution>
+            <id>sql-lib</id>
+            <phase>package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/sql-lib</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <overWriteIfNewer>true</overWriteIfNewer>
             </configuration>
           </execution>
           <!-- everything bin/akkord puts on the class path, in target/lib -->

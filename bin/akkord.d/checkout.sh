@@ -3,6 +3,7 @@
 
 target="$home/sharding/target"
 options_file="$home/bin/jvm.options"
+sql_libraries="$target/sql-lib"
 
 # Sets `release` and `program`. Maven leaves the jars of other versions where they are, but notes the version that it built last.
 is_built() {

@@ -4,6 +4,7 @@
 
 lib="$home/lib"
 options_file="$home/conf/jvm.options"
+sql_libraries="$lib/sql"
 [ ${#program[@]} -eq 1 ] || fail "$lib has several versions of the program: unpack each package into a folder of its own"
 
 # Sets `class_path`, in the same order in every locale: the archive of classes fits no other.

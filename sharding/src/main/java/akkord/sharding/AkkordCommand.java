@@ -10,6 +10,7 @@ import akkord.sharding.cli.query.QueryCommand;
 import akkord.sharding.cli.security.AclCommand;
 import akkord.sharding.cli.security.QuotaCommand;
 import akkord.sharding.cli.security.UserCommand;
+import akkord.sharding.cli.sql.SqlCommand;
 import akkord.sharding.cli.topic.TopicCommand;
 import akkord.sharding.cli.transaction.TransactionCommand;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class AkkordCommand implements Runnable {
             ProduceCommand.class,
             ConsumeCommand.class,
             QueryCommand.class,
+            SqlCommand.class,
             GroupCommand.class,
             TransactionCommand.class,
             ClusterCommand.class,

@@ -8,6 +8,8 @@ import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -127,6 +129,11 @@ public final class AkkordClient implements AutoCloseable {
     /** Searches for records by content. */
     public AnswerStream<QueryRequest, QueryResponse> query(QueryRequest request) {
         return new AnswerStream<>(channel.newCall(Methods.QUERY, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
+    }
+
+    /** Runs an SQL statement. */
+    public AnswerStream<SqlRequest, SqlResponse> sql(SqlRequest request) {
+        return new AnswerStream<>(channel.newCall(Methods.SQL, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
     /**

@@ -59,6 +59,8 @@ import akkord.protocol.grpc.v1.RemoveNodeRequest;
 import akkord.protocol.grpc.v1.RemoveNodeResponse;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsResponse;
+import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.UpgradeFeaturesRequest;
 import akkord.protocol.grpc.v1.UpgradeFeaturesResponse;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
@@ -134,6 +136,11 @@ public final class Methods {
             "Query/Query",
             QueryRequest.getDefaultInstance(),
             QueryResponse.getDefaultInstance());
+    static final MethodDescriptor<SqlRequest, SqlResponse> SQL = method(
+            MethodType.SERVER_STREAMING,
+            "Sql/Execute",
+            SqlRequest.getDefaultInstance(),
+            SqlResponse.getDefaultInstance());
 
     public static final MethodDescriptor<ConsumeRequest, ConsumeResponse> CONSUME = method(
             MethodType.BIDI_STREAMING,

@@ -3,12 +3,14 @@ package akkord.sharding.node;
 import static akkord.sharding.settings.OptionalProtocol.STOMP;
 
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.door.postgres.PostgresDoor;
 import akkord.protocol.door.stomp.StompDoor;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.DoorRow;
 import akkord.protocol.services.node.NodeServices;
 import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.settings.OptionalProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,11 @@ final class Doors {
                         node,
                         STOMP,
                         services -> StompDoor.prepare(services.get(), OptionalPorts.port(node, STOMP), Version.TEXT)),
+                OptionalPorts.row(
+                        node,
+                        OptionalProtocol.SQL,
+                        services -> PostgresDoor.prepare(
+                                services.get(), OptionalPorts.port(node, OptionalProtocol.SQL), Version.TEXT)),
                 new DoorRow("the Kafka port", true, services -> KafkaPort.prepare(node)));
     }
 

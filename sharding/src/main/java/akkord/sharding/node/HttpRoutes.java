@@ -14,6 +14,7 @@ import akkord.protocol.door.http.consumer.ConsumerRoutes;
 import akkord.protocol.door.http.follow.FollowRoutes;
 import akkord.protocol.door.http.produce.ProduceRoutes;
 import akkord.protocol.door.http.produce.RecordBodies;
+import akkord.protocol.door.http.sql.SqlRoutes;
 import akkord.protocol.door.http.topic.TopicRoutes;
 import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.services.client.HeldRecords;
@@ -68,6 +69,7 @@ final class HttpRoutes {
         routes.addAll(new ProduceRoutes(bodies).all());
         routes.addAll(new FollowRoutes(bodies).all());
         routes.addAll(new WebSocketRoutes(context).all(services.webSockets()));
+        routes.addAll(SqlRoutes.all(context.system()));
         ConsumerRoutes consumers = new ConsumerRoutes(context, held, TopicRegex::names);
         // After this step the node no longer sends requests to group coordinators.
         NodeStop.at(context.system(), NodeStop.Step.HAND_OVER, "HTTP consumers", consumers::close);

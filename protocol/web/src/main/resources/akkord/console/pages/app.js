@@ -13,6 +13,7 @@ import { Jump } from './jump.js';
 import { NodePage } from './node.js';
 import { Security } from './security.js';
 import { SignIn } from './sign-in.js';
+import { Sql } from './sql.js';
 import { Story } from './story.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
@@ -24,6 +25,7 @@ const SECTIONS = [
   { id: 'topics', title: 'Topics', All: Topics, One: Topic },
   { id: 'groups', title: 'Groups', All: Groups, One: Group },
   { id: 'story', title: 'Story', All: Story },
+  { id: 'sql', title: 'SQL', All: Sql },
   { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
   { id: 'balance', title: 'Balance', All: Balance },
   { id: 'security', title: 'Security', All: Security, One: Security, titleOf: () => 'Security' },

@@ -8,10 +8,15 @@ import org.jspecify.annotations.Nullable;
 /** Detects whether the standard streams are connected to a terminal, a pipe or a file. */
 public final class Terminal {
 
+    private static final int INPUT = 0;
     static final int OUTPUT = 1;
     private static final int ERROR = 2;
 
     private Terminal() {}
+
+    public static boolean isStandardInput() {
+        return isTerminal(INPUT);
+    }
 
     public static boolean isStandardOutput() {
         return isTerminal(OUTPUT);

@@ -21,16 +21,26 @@ import java.util.function.Function;
  */
 public final class GuardedServices {
     private final GuardContext context;
-    private final Map<Class<?>, Object> services = new HashMap<>();
+    private final Map<Class<?>, Function<CallerServices, ?>> services = new HashMap<>();
     private final Map<Method, MethodRow> rows = new HashMap<>();
 
     /** @param name the gRPC name, such as {@code akkord.v1.Topics} */
-    public record Service<S>(String name, Class<S> type, S unguarded) {}
+    public record Service<S>(String name, Function<CallerServices, S> forCaller, Class<S> type) {
+
+        public Service(String name, Class<S> type, S unguarded) {
+            this(name, caller -> unguarded, type);
+        }
+
+        /** For a service that calls other services with its caller's rights. */
+        public static <S> Service<S> perCaller(String name, Class<S> type, Function<CallerServices, S> forCaller) {
+            return new Service<>(name, forCaller, type);
+        }
+    }
 
     public GuardedServices(List<? extends Service<?>> all, Map<String, MethodRow> table, GuardContext context) {
         this.context = context;
         for (Service<?> service : all) {
-            services.put(service.type(), service.unguarded());
+            services.put(service.type(), service.forCaller());
             for (Method method : service.type().getMethods()) {
                 String name = method.getName();
                 MethodRow row =
@@ -49,7 +59,8 @@ public final class GuardedServices {
 
             @Override
             public <S> S service(Class<S> type) {
-                Object service = Objects.requireNonNull(services.get(type), "no such service");
+                Object service = Objects.requireNonNull(services.get(type), "no such service")
+                        .apply(this);
                 return type.cast(Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},

@@ -20,6 +20,7 @@ import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.Security;
+import akkord.protocol.grpc.v1.Sql;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
@@ -129,10 +130,12 @@ public final class NodeServices {
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
         monitor = monitor(system, context, groups);
+        LazySql sql = new LazySql(system, context);
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
                 new Service<>(Query.name, Query.class, query),
+                Service.perCaller(Sql.name, Sql.class, sql::of),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
                 new Service<>(Groups.name, Groups.class, groups),

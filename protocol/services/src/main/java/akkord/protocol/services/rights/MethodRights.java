@@ -61,6 +61,8 @@ public final class MethodRights {
             row("Query/Query")
                     .needsEach(READ, TOPIC, QueryRequest::getTopicsList, QueriedTopic::getName)
                     .counts(CONSUMER_BYTE_RATE),
+            // A statement reads through Query and Fetch, which check its caller's rights and count its bytes.
+            row("Sql/Execute").checks(RequestChecks::sql),
             row("Consumer/Consume")
                     .checks(RequestChecks::consume)
                     .shows(VisibleParts::consumed)

@@ -1,5 +1,7 @@
 package akkord.protocol.services.rights;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.AcknowledgedRange;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -7,9 +9,11 @@ import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
 import java.util.stream.Stream;
 
@@ -42,6 +46,14 @@ final class RequestChecks {
                 .flatMap(topics -> topics)
                 .distinct()
                 .forEach(topic -> rights.require(Operation.READ, Resource.topic(topic)));
+    }
+
+    /** A statement takes a process, which a user who can read no topic must not start. */
+    static void sql(Rights rights, SqlRequest request) {
+        if (!rights.allowsAny(Operation.READ, ResourceType.TOPIC))
+            throw new RefusedException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    "not authorized: SQL needs an ACL that allows READ on a topic");
     }
 
     static void createTopic(Rights rights, CreateTopicRequest request) {

@@ -28,6 +28,8 @@ import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.RelayHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
+import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
@@ -42,6 +44,7 @@ final class GrpcServices {
             new ServiceRow<>(Producer.description, Producer.class, ProducerHandlerFactory::create),
             new ServiceRow<>(Fetch.description, Fetch.class, FetchHandlerFactory::create),
             new ServiceRow<>(Query.description, Query.class, QueryHandlerFactory::create),
+            new ServiceRow<>(Sql.description, Sql.class, SqlHandlerFactory::create),
             new ServiceRow<>(Topics.description, Topics.class, TopicsHandlerFactory::create),
             new ServiceRow<>(Monitor.description, Monitor.class, MonitorHandlerFactory::create),
             new ServiceRow<>(Groups.description, Groups.class, GroupsHandlerFactory::create),

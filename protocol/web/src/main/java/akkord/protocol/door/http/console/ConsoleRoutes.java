@@ -61,6 +61,8 @@ import akkord.protocol.grpc.v1.ScrapeRequest;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.SetUserRequest;
+import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.Transactions;
@@ -125,6 +127,7 @@ public final class ConsoleRoutes {
                 unary(Producer.class, "Produce", ProduceRequest::getDefaultInstance, Producer::produce),
                 unary(Fetch.class, "Fetch", FetchRequest::getDefaultInstance, Fetch::fetch),
                 streaming(Query.class, "Query", QueryRequest::getDefaultInstance, Query::query),
+                streaming(Sql.class, "Execute", SqlRequest::getDefaultInstance, Sql::execute),
                 unary(Groups.class, "List", ListGroupsRequest::getDefaultInstance, Groups::list),
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),

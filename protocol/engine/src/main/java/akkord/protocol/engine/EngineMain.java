@@ -1,0 +1,83 @@
+package akkord.protocol.engine;
+
+import akkord.protocol.engine.duckdb.Database;
+import akkord.protocol.engine.link.NodeLink;
+import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.grpc.engine.EngineSetup;
+import akkord.protocol.grpc.engine.ToEngine;
+import com.google.common.base.Suppliers;
+import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** The engine's process. Its main thread only reads from the node, so it always notices when the node has gone. */
+public final class EngineMain {
+
+    private static final int DELETE_ATTEMPTS = 3;
+
+    private EngineMain() {}
+
+    public static void main(String[] args) throws IOException {
+        NodeLink node = new NodeLink(new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.out));
+        System.setOut(System.err);
+        File folder = new File(System.getProperty("java.io.tmpdir"));
+        // For a signal to the whole process group, as by Ctrl-C.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> exit(folder)));
+        volunteerForOutOfMemoryKiller();
+        try {
+            serve(node, EngineSetup.parseFrom(node.read()));
+        } finally {
+            exit(folder);
+        }
+    }
+
+    private static void serve(NodeLink node, EngineSetup setup) throws IOException {
+        Supplier<Database> database = Suppliers.memoize(() -> Database.open(setup));
+        Map<Integer, SessionLink> sessions = new ConcurrentHashMap<>();
+        while (true) {
+            ToEngine message = ToEngine.parseFrom(node.read());
+            int number = message.getSession();
+            if (message.hasRun()) {
+                SessionLink link = new SessionLink(number, node::send);
+                sessions.put(number, link);
+                new Thread(() -> {
+                            new StatementRun(database, setup, link, message.getRun()).run();
+                            sessions.remove(number);
+                        })
+                        .start();
+            } else {
+                SessionLink link = sessions.get(number);
+                if (link != null) link.received(message);
+            }
+        }
+    }
+
+    /** When Linux runs out of memory, it then kills this process before the node. */
+    private static void volunteerForOutOfMemoryKiller() throws IOException {
+        Path score = Path.of("/proc/self/oom_score_adj");
+        try {
+            if (Files.isWritable(score)) Files.writeString(score, "1000");
+        } catch (IOException refused) {
+            System.err.println("cannot raise the score for the out-of-memory killer: " + refused);
+        }
+    }
+
+    /** Halts, because DuckDB's threads may be in work that cannot be interrupted. They may create a file meanwhile. */
+    private static void exit(File folder) {
+        for (int attempt = 0; attempt < DELETE_ATTEMPTS && folder.exists(); attempt++) delete(folder);
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static void delete(File file) {
+        File[] children = file.listFiles();
+        if (children != null) for (File child : children) delete(child);
+        file.delete();
+    }
+}

@@ -1,0 +1,74 @@
+package akkord.protocol.engine;
+
+import akkord.protocol.engine.duckdb.Database;
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.ResultRows;
+import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.plan.Plan;
+import akkord.protocol.engine.plan.Planner;
+import akkord.protocol.engine.topic.Topics;
+import akkord.protocol.grpc.engine.EngineSetup;
+import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.grpc.v1.SqlColumns;
+import akkord.protocol.grpc.v1.SqlDone;
+import akkord.protocol.grpc.v1.SqlError;
+import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.grpc.v1.SqlResponse;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import java.util.function.Supplier;
+
+/** Runs one statement, on a thread of its own, and always ends it with {@code done} or {@code error}. */
+record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink link, RunStatement statement) {
+
+    void run() {
+        SqlResponse.Builder last = SqlResponse.newBuilder();
+        try {
+            last.setDone(SqlDone.newBuilder().setCommand("SELECT").setRows(execute()));
+        } catch (SqlFailure failure) {
+            last.setError(error(failure));
+        } catch (StackOverflowError tooDeep) {
+            last.setError(error(new SqlFailure(SqlState.PROGRAM_LIMIT_EXCEEDED, "the statement is nested too deeply")));
+        } catch (RuntimeException | LinkageError bug) {
+            bug.printStackTrace();
+            last.setError(
+                    error(new SqlFailure(SqlState.INTERNAL_ERROR, "the SQL engine failed; the node's log says why")));
+        }
+        link.finish(last);
+    }
+
+    private long execute() {
+        SqlRequest request = statement.getRequest();
+        Topics topics = new Topics(link, setup);
+        try (DuckSession duck = database.get().session(request.getTimeZone(), link::checkNotCancelled)) {
+            link.onCancel(duck::interrupt);
+            Planner planner = new Planner(duck, topics, statement, setup.getVersion());
+            try {
+                return query(duck, topics, planner.plan());
+            } catch (DuckSession.Failed failed) {
+                throw planner.explain(failed);
+            }
+        }
+    }
+
+    private long query(DuckSession duck, Topics topics, Plan plan) {
+        ResultRows result = new ResultRows(plan.columns(), setup.getRowBytesMax());
+        link.respond(SqlResponse.newBuilder()
+                .setColumns(SqlColumns.newBuilder()
+                        .addAllColumns(result.columns())
+                        .addAllParameterTypes(plan.parameterTypes())));
+        if (statement.getRequest().getDescribeOnly()) return 0;
+        long rows = result.read(
+                duck, plan.sql(), batch -> link.respond(SqlResponse.newBuilder().setRows(batch)));
+        topics.notices().forEach(notice -> link.respond(SqlResponse.newBuilder().setNotice(notice)));
+        return rows;
+    }
+
+    private static SqlError.Builder error(SqlFailure failure) {
+        return SqlError.newBuilder()
+                .setSqlstate(failure.state().code())
+                .setMessage(failure.getMessage())
+                .setHint(failure.hint())
+                .setPosition(failure.position());
+    }
+}

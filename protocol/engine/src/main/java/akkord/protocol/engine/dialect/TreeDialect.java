@@ -1,0 +1,166 @@
+package akkord.protocol.engine.dialect;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.sql.Lexer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Rewrites the expressions that DuckDB parses, but would name, type or compute otherwise than PostgreSQL. */
+public final class TreeDialect {
+
+    private static final String UNNAMED = "?column?";
+
+    private static final Set<String> USER_NAMES = Set.of("current_user", "session_user", "current_role", "user");
+
+    /** Functions that DuckDB's parser renames. */
+    private static final Map<String, String> PARSED_NAMES = Map.of("count_star", "count", "list_value", "array");
+
+    private static final Map<String, String> CLOCKS = Map.of(
+            "now", "TIMESTAMPTZ",
+            "current_timestamp", "TIMESTAMPTZ",
+            "transaction_timestamp", "TIMESTAMPTZ",
+            "statement_timestamp", "TIMESTAMPTZ",
+            "localtimestamp", "TIMESTAMP",
+            "current_date", "DATE");
+
+    private final DuckSession duck;
+    private final String user;
+    private final String version;
+
+    public TreeDialect(DuckSession duck, String user, String version) {
+        this.duck = duck;
+        this.user = user;
+        this.version = version;
+    }
+
+    public void translate(ObjectNode query) {
+        for (ObjectNode select : Trees.all(query, node -> node.has("select_list")))
+            for (JsonNode item : select.path("select_list")) name((ObjectNode) item, nameOf(item));
+        for (JsonNode item : firstSelect(query).path("select_list"))
+            if (!Trees.is(item, "COLUMN_REF")
+                    && !Trees.any(
+                            item,
+                            part -> Trees.is(part, "STAR")
+                                    && (part == item || part.path("columns").asBoolean())))
+                name((ObjectNode) item, UNNAMED);
+        Trees.all(query, node -> node.has("class")).forEach(this::translateExpression);
+        Trees.all(query, node -> Trees.isTable(node) && Trees.type(node).equals("TABLE_FUNCTION"))
+                .forEach(TreeDialect::nameSingleColumn);
+    }
+
+    private static JsonNode firstSelect(JsonNode query) {
+        if (query.has("select_list")) return query;
+        JsonNode first = query.path("children").isEmpty()
+                ? query.path("left")
+                : query.path("children").path(0);
+        return first.isObject() ? firstSelect(first) : query;
+    }
+
+    private static void name(ObjectNode item, String name) {
+        if (item.path("alias").asText().isEmpty()) item.put("alias", name);
+    }
+
+    /** Empty if PostgreSQL derives no name, or DuckDB derives the same. */
+    private static String nameOf(JsonNode item) {
+        if (Trees.is(item, "CAST")) {
+            JsonNode child = item.path("child");
+            List<String> column = Trees.columnPath(child);
+            return column.isEmpty() ? nameOf(child) : column.get(column.size() - 1);
+        }
+        if (Trees.is(item, "CASE")) return "case";
+        if (Trees.type(item).equals("OPERATOR_COALESCE")) return "coalesce";
+        if (Trees.is(item, "SUBQUERY") && item.path("subquery_type").asText().equals("EXISTS")) return "exists";
+        if (Trees.is(item, "SUBQUERY") && item.path("subquery_type").asText().equals("SCALAR"))
+            return nameOf(firstSelect(item.path("subquery").path("node"))
+                    .path("select_list")
+                    .path(0));
+        if (Trees.columnPath(item).size() == 1
+                && USER_NAMES.contains(Trees.columnName(item))
+                && !Trees.columnName(item).equals("user")) return Trees.columnName(item);
+        if (Trees.is(item, "COLUMN_REF") && !clockType(item).isEmpty()) return Trees.columnName(item);
+        String function = Trees.functionName(item);
+        boolean isCall = function.matches("[a-z_]\\w*")
+                && !Trees.any(
+                        item.path("children"), part -> part.path("columns").asBoolean());
+        return isCall ? PARSED_NAMES.getOrDefault(function, function) : "";
+    }
+
+    /** In PostgreSQL, {@code generate_series(1, 3) AS n} has the column n. */
+    private static void nameSingleColumn(ObjectNode table) {
+        String alias = table.path("alias").asText();
+        boolean hasOneColumn = Set.of("generate_series", "unnest").contains(Trees.functionName(table.path("function")));
+        if (hasOneColumn && !alias.isEmpty() && table.path("column_name_alias").isEmpty())
+            table.putArray("column_name_alias").add(alias);
+    }
+
+    private void translateExpression(ObjectNode expression) {
+        if (Trees.is(expression, "COLUMN_REF")) translateColumn(expression);
+        switch (Trees.functionName(expression)) {
+            case TokenDialect.JSON_ARROW ->
+                expression.put("function_name", "json_extract").put("is_operator", false);
+            case "sum" -> typeSum(expression);
+            case "date_part" -> typeDatePart(expression);
+            case "to_char" -> DateFormats.translate(duck, expression);
+            case "current_user", "session_user", "current_role", "pg_get_userbyid" -> constant(expression, user);
+            case "version" -> constant(expression, "PostgreSQL 15.0 (Akkord " + version + ")");
+            default -> {}
+        }
+    }
+
+    /** {@code user} stays a column, because many topics have such a field. */
+    private void translateColumn(ObjectNode column) {
+        List<String> path = Trees.columnPath(column);
+        if (path.size() == 1 && USER_NAMES.contains(path.get(0)) && !path.get(0).equals("user")) constant(column, user);
+        else if (path.size() == 3
+                && Set.of("public", "latest", "information_schema").contains(path.get(0)))
+            ((ArrayNode) column.path("column_names")).remove(0);
+    }
+
+    /** PostgreSQL's sum of bigints is numeric. DuckDB's is an integer, and dividing that would drop the fraction. */
+    private void typeSum(ObjectNode sum) {
+        if (!(sum.path("children").path(0) instanceof ObjectNode addend)) return;
+        // DuckDB cannot choose a macro's overload by an aggregate, which the argument of a window function may have.
+        boolean mayHaveAggregate = Trees.is(sum, "WINDOW")
+                && Trees.any(
+                        addend,
+                        part -> part.has("function_name")
+                                && !part.path("is_operator").asBoolean());
+        wrap(addend, mayHaveAggregate ? "pg_numeric" : "pg_addend");
+    }
+
+    /** PostgreSQL's parts of a time are not integers, and its seconds have a fraction. */
+    private void typeDatePart(ObjectNode call) {
+        boolean isSeconds =
+                Trees.literal(call.path("children").path(0)).orElse("").matches("(?i)s|secs?|seconds?");
+        if (isSeconds) call.withArrayProperty("children").set(0, duck.parseExpression("'microsecond'"));
+        wrap(call, isSeconds ? "pg_seconds" : "pg_float8");
+    }
+
+    /** Gives now() and its synonyms one value, also in the conditions that narrow a scan. */
+    public void fixClock(ObjectNode query, long nowMillis) {
+        String now = "make_timestamptz(" + 1000 * nowMillis + ")";
+        for (ObjectNode clock : Trees.all(query, node -> !clockType(node).isEmpty()))
+            Trees.replace(clock, duck.parseExpression("CAST(" + now + " AS " + clockType(clock) + ")"));
+    }
+
+    private static String clockType(JsonNode node) {
+        boolean isBare =
+                Trees.columnPath(node).size() == 1 && !Trees.columnName(node).equals("now");
+        return CLOCKS.getOrDefault(isBare ? Trees.columnName(node) : Trees.functionName(node), "");
+    }
+
+    private void wrap(ObjectNode expression, String function) {
+        ObjectNode call = duck.parseExpression(function + "(1)");
+        call.putArray("children").add(expression.deepCopy().put("alias", ""));
+        Trees.replace(expression, call);
+    }
+
+    private void constant(ObjectNode expression, String text) {
+        Trees.replace(expression, duck.parseExpression("CAST(" + Lexer.quoteString(text) + " AS VARCHAR)"));
+    }
+}

@@ -1,0 +1,99 @@
+package akkord.protocol.engine.duckdb;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.grpc.engine.EngineSetup;
+import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import com.google.common.io.Resources;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import java.util.Properties;
+import org.duckdb.DuckDBConnection;
+import org.duckdb.DuckDBDriver;
+import org.duckdb.DuckDBFunctions;
+
+/** The process's DuckDB: in memory, without access to files, the network or extensions, and with its settings locked. */
+public final class Database {
+
+    private final Connection root;
+    private final ScanFunction scans = new ScanFunction();
+
+    private Database(EngineSetup setup) throws SQLException, IOException {
+        root = new DuckDBDriver().connect("jdbc:duckdb:", settings(setup));
+        DuckDBFunctions.tableFunction()
+                .withName(ScanFunction.NAME)
+                .withParameter(long.class)
+                .withProjectionPushdown()
+                .withFunction(scans)
+                .register(root);
+        DuckDBFunctions.scalarFunction()
+                .withName(ScanFunction.COUNT)
+                .withParameters(long.class, long.class)
+                .withReturnType(long.class)
+                .withVolatile()
+                .withLongFunction(scans::count)
+                .register(root);
+        try (Statement statement = root.createStatement()) {
+            String script =
+                    Resources.toString(Resources.getResource(Database.class, "/akkord/engine/setup.sql"), UTF_8);
+            for (Lexer.Statement step : Lexer.statements(script)) statement.execute(step.text());
+        }
+    }
+
+    /** @throws SqlFailure if DuckDB cannot be loaded here */
+    public static Database open(EngineSetup setup) {
+        try {
+            return new Database(setup);
+        } catch (LinkageError missing) {
+            throw new SqlFailure(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "SQL is not available on this node: DuckDB's library cannot be loaded on "
+                                    + System.getProperty("os.name") + " " + System.getProperty("os.arch") + " ("
+                                    + com.google.common.base.Throwables.getRootCause(missing) + ")")
+                    .withHint("docs/sql.md lists the platforms, and says where the library goes.");
+        } catch (SQLException | IOException failed) {
+            throw new IllegalStateException("DuckDB did not start", failed);
+        } finally {
+            deleteUnpackedLibrary(setup);
+        }
+    }
+
+    /** @param checkNotCancelled throws if the statement is cancelled */
+    public DuckSession session(String timeZone, Runnable checkNotCancelled) {
+        try {
+            return DuckSession.open(
+                    root.unwrap(DuckDBConnection.class).duplicate(), scans, timeZone, checkNotCancelled);
+        } catch (SQLException failed) {
+            throw new IllegalStateException("DuckDB refuses a connection", failed);
+        }
+    }
+
+    private static Properties settings(EngineSetup setup) {
+        Properties settings = new Properties();
+        settings.setProperty("autoinstall_known_extensions", "false");
+        settings.setProperty("autoload_known_extensions", "false");
+        settings.setProperty("allow_community_extensions", "false");
+        settings.setProperty(
+                "temp_directory", Path.of(setup.getFolder(), "spill").toString());
+        settings.setProperty("max_temp_directory_size", setup.getSpillBytesMax() + "B");
+        settings.setProperty("memory_limit", setup.getMemoryBytesMax() + "B");
+        settings.setProperty("threads", Integer.toString(setup.getThreads()));
+        // Fixes the form of the syntax tree.
+        settings.setProperty("storage_compatibility_version", "v1.5.0");
+        settings.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "true");
+        return settings;
+    }
+
+    /** A loaded library stays mapped. Windows refuses, and the file then goes with the folder. */
+    private static void deleteUnpackedLibrary(EngineSetup setup) {
+        File[] libraries = new File(setup.getFolder()).listFiles((folder, name) -> name.startsWith("libduckdb"));
+        for (File library : Objects.requireNonNullElse(libraries, new File[0])) library.delete();
+    }
+}

@@ -1,0 +1,256 @@
+package akkord.protocol.engine.duckdb;
+
+import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.sql.Connection;
+import java.sql.ParameterMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.duckdb.DuckDBPreparedStatement;
+import org.jspecify.annotations.Nullable;
+
+/** One statement's connection to DuckDB. Its temporary tables and row sources end with it. One thread, except {@link #interrupt}. */
+public final class DuckSession implements AutoCloseable {
+
+    /** @param type as DuckDB names it */
+    public record Column(String name, String type) {}
+
+    @FunctionalInterface
+    public interface RowReader {
+        void read(ResultSet row) throws SQLException;
+    }
+
+    @FunctionalInterface
+    private interface Use<T> {
+        T of(PreparedStatement statement) throws SQLException;
+    }
+
+    /** An error of DuckDB. */
+    public static final class Failed extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final String sql;
+        private final transient JsonNode details;
+
+        Failed(String sql, JsonNode details) {
+            super(details.path("exception_message").asText(), null, false, false);
+            this.sql = sql;
+            this.details = details;
+        }
+
+        /** The text that DuckDB was given. */
+        public String sql() {
+            return sql;
+        }
+
+        /** Such as {@code exception_type}, {@code error_subtype}, {@code position} and {@code candidates}; empty if absent. */
+        public String detail(String name) {
+            return details.path(name).asText();
+        }
+    }
+
+    private static final String LOST_ERROR = "Invalid result set";
+
+    private final Connection connection;
+    private final ScanFunction scans;
+    private final Runnable checkNotCancelled;
+    private final List<Long> handles = new ArrayList<>();
+    private volatile @Nullable Statement running;
+    private volatile @Nullable RuntimeException scanFailure;
+
+    private DuckSession(Connection connection, ScanFunction scans, Runnable checkNotCancelled) {
+        this.connection = connection;
+        this.scans = scans;
+        this.checkNotCancelled = checkNotCancelled;
+    }
+
+    static DuckSession open(Connection connection, ScanFunction scans, String timeZone, Runnable checkNotCancelled) {
+        DuckSession session = new DuckSession(connection, scans, checkNotCancelled);
+        try {
+            // The first rows leave only when this buffer is full.
+            session.execute("SET SESSION streaming_buffer_size = '128KB'");
+            if (!timeZone.isEmpty()) session.execute("SET SESSION TimeZone = " + Lexer.quoteString(timeZone));
+            return session;
+        } catch (RuntimeException failed) {
+            session.close();
+            throw failed instanceof Failed
+                    ? new SqlFailure(SqlState.INVALID_PARAMETER_VALUE, "unknown time zone \"" + timeZone + "\"")
+                    : failed;
+        }
+    }
+
+    /** Returns the table function call that reads the source. */
+    public String register(RowSource source) {
+        long handle = scans.register(new ScanFunction.Registered(source, failure -> scanFailure = failure));
+        handles.add(handle);
+        return ScanFunction.NAME + "(" + handle + ")";
+    }
+
+    /** Returns a condition that is never true, and calls {@code counter} for each row for which DuckDB evaluates it. */
+    public String counting(Runnable counter, String anyColumn) {
+        long handle = scans.register(counter);
+        handles.add(handle);
+        return ScanFunction.COUNT + "(" + handle + ", coalesce(" + anyColumn + ", 0)) < 0";
+    }
+
+    /** Returns the number of rows that it changed, if it is an INSERT or DELETE. */
+    public long execute(String sql) {
+        return with(sql, statement -> statement.execute() ? 0 : statement.getLargeUpdateCount());
+    }
+
+    public void query(String sql, RowReader reader) {
+        with(sql, statement -> {
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) reader.read(rows);
+            }
+            return true;
+        });
+    }
+
+    /** The first column of the first row, as text. */
+    public @Nullable String value(String sql, String... parameters) {
+        return with(sql, statement -> {
+                    for (int i = 0; i < parameters.length; i++) statement.setString(i + 1, parameters[i]);
+                    try (ResultSet rows = statement.executeQuery()) {
+                        return java.util.Optional.ofNullable(rows.next() ? rows.getString(1) : null);
+                    }
+                })
+                .orElse(null);
+    }
+
+    /** Binds a query without running it. */
+    public List<Column> describe(String sql) {
+        return with(sql, statement -> {
+            ResultSetMetaData meta = statement.getMetaData();
+            List<Column> columns = new ArrayList<>();
+            for (int i = 1; i <= meta.getColumnCount(); i++)
+                columns.add(new Column(meta.getColumnLabel(i), meta.getColumnTypeName(i)));
+            return columns;
+        });
+    }
+
+    public List<String> parameterTypes(String sql) {
+        return with(sql, statement -> {
+            ParameterMetaData meta = statement.getParameterMetaData();
+            List<String> types = new ArrayList<>();
+            for (int i = 1; i <= meta.getParameterCount(); i++) types.add(meta.getParameterTypeName(i));
+            return types;
+        });
+    }
+
+    /** The query node of DuckDB's syntax tree for one SELECT. */
+    public ObjectNode parse(String sql) {
+        JsonNode parsed = Trees.read(String.valueOf(value("SELECT json_serialize_sql(CAST(? AS VARCHAR))", sql)));
+        if (parsed.path("error").asBoolean())
+            throw new Failed(
+                    sql,
+                    ((ObjectNode) parsed)
+                            .put("exception_type", parsed.path("error_type").asText())
+                            .put(
+                                    "exception_message",
+                                    parsed.path("error_message").asText()));
+        if (parsed.path("statements").size() != 1)
+            throw new SqlFailure(SqlState.SYNTAX_ERROR, "send one statement at a time");
+        return (ObjectNode) parsed.path("statements").path(0).path("node");
+    }
+
+    /** The inverse of {@link #parse}. */
+    public String print(JsonNode query) {
+        return String.valueOf(value(
+                "SELECT json_deserialize_sql(CAST(? AS JSON))",
+                "{\"error\":false,\"statements\":[{\"node\":" + Trees.write(query) + "}]}"));
+    }
+
+    public ObjectNode parseExpression(String expression) {
+        return (ObjectNode) parse("SELECT " + expression).path("select_list").path(0);
+    }
+
+    /** In parentheses, and without its alias. */
+    public String printExpression(JsonNode expression) {
+        ObjectNode query = parse("SELECT 1");
+        query.putArray("select_list").add(expression.<ObjectNode>deepCopy().put("alias", ""));
+        return "(" + print(query).substring("SELECT ".length()) + ")";
+    }
+
+    /** Any thread. */
+    public void interrupt() {
+        Statement statement = running;
+        try {
+            if (statement != null) statement.cancel();
+        } catch (SQLException closed) {
+            // It has ended meanwhile.
+            running = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            connection.close();
+        } catch (SQLException failed) {
+            throw new IllegalStateException(failed);
+        } finally {
+            handles.forEach(scans::remove);
+        }
+    }
+
+    private <T> T with(String sql, Use<T> use) {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            running = statement;
+            checkNotCancelled.run();
+            T result = use.of(statement);
+            checkScans();
+            return result;
+        } catch (SQLException failed) {
+            checkNotCancelled.run();
+            checkScans();
+            String message = String.valueOf(failed.getMessage());
+            throw new Failed(sql, details(message.endsWith(LOST_ERROR) ? errorOfSecondRun(sql) : message));
+        } finally {
+            running = null;
+        }
+    }
+
+    /**
+     * The driver's result sets lose an error that comes before the first row. Its chunked results report that one, but end silently
+     * at a later one, so they serve only to find the message.
+     */
+    private String errorOfSecondRun(String sql) {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            running = statement;
+            checkNotCancelled.run();
+            statement.unwrap(DuckDBPreparedStatement.class).query().close();
+            return "the statement failed, and did not fail again when it was repeated to find the reason";
+        } catch (SQLException failed) {
+            checkNotCancelled.run();
+            checkScans();
+            return String.valueOf(failed.getMessage());
+        }
+    }
+
+    private void checkScans() {
+        RuntimeException failure = scanFailure;
+        scanFailure = null;
+        if (failure != null) throw failure;
+    }
+
+    /** The setting {@code errors_as_json} puts an object into the message. */
+    private static JsonNode details(String message) {
+        int json = message.indexOf("{\"");
+        try {
+            JsonNode details = Trees.read(message.substring(Math.max(0, json)));
+            if (details.has("exception_message")) return details;
+        } catch (IllegalArgumentException plainText) {
+            return Trees.object().put("exception_message", message);
+        }
+        return Trees.object().put("exception_message", message);
+    }
+}

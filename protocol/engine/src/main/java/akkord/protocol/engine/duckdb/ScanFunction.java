@@ -1,0 +1,88 @@
+package akkord.protocol.engine.duckdb;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.duckdb.DuckDBColumnType;
+import org.duckdb.DuckDBDataChunkWriter;
+import org.duckdb.DuckDBTableFunction;
+import org.duckdb.DuckDBTableFunctionBindInfo;
+import org.duckdb.DuckDBTableFunctionCallInfo;
+import org.duckdb.DuckDBTableFunctionInitInfo;
+import org.duckdb.DuckDBTableFunctionState;
+
+/** The table function through which DuckDB reads a {@link RowSource}, which it names by a handle. */
+final class ScanFunction implements DuckDBTableFunction<ScanFunction.Registered, ScanFunction.Running, Void> {
+
+    static final String NAME = "akkord_scan";
+
+    /** A scalar function that calls the counter with a handle. */
+    static final String COUNT = "akkord_count";
+
+    /** @param onFailure keeps an exception of the source, of which DuckDB passes on only the text */
+    record Registered(RowSource source, Consumer<RuntimeException> onFailure) {}
+
+    record Running(RowSource.Scan scan) implements DuckDBTableFunctionState {
+        @Override
+        public void close() {
+            scan.close();
+        }
+    }
+
+    private final Map<Long, Registered> sources = new ConcurrentHashMap<>();
+    private final Map<Long, Runnable> counters = new ConcurrentHashMap<>();
+    private final AtomicLong lastHandle = new AtomicLong();
+
+    long register(Registered source) {
+        long handle = lastHandle.incrementAndGet();
+        sources.put(handle, source);
+        return handle;
+    }
+
+    long register(Runnable counter) {
+        long handle = lastHandle.incrementAndGet();
+        counters.put(handle, counter);
+        return handle;
+    }
+
+    long count(long handle, long ignored) {
+        Objects.requireNonNull(counters.get(handle)).run();
+        return 0;
+    }
+
+    void remove(long handle) {
+        counters.remove(handle);
+        sources.remove(handle);
+    }
+
+    @Override
+    public Registered bind(DuckDBTableFunctionBindInfo info) {
+        Registered registered =
+                Objects.requireNonNull(sources.get(info.getParameter(0).getLong()));
+        List<DuckDBColumnType> types = registered.source().types();
+        for (int column = 0; column < types.size(); column++) info.addResultColumn("c" + column, types.get(column));
+        info.setCardinality(registered.source().rows(), false);
+        return registered;
+    }
+
+    @Override
+    public Running init(DuckDBTableFunctionInitInfo info) {
+        int[] columns = new int[(int) info.getColumnCount()];
+        for (int vector = 0; vector < columns.length; vector++) columns[vector] = (int) info.getColumnIndex(vector);
+        info.setMaxThreads(1);
+        return new Running(info.<Registered>getBindData().source().scan(columns));
+    }
+
+    @Override
+    public long apply(DuckDBTableFunctionCallInfo info, DuckDBDataChunkWriter chunk) {
+        try {
+            return info.<Running>getInitData().scan().fill(chunk);
+        } catch (RuntimeException failure) {
+            info.<Registered>getBindData().onFailure().accept(failure);
+            throw failure;
+        }
+    }
+}

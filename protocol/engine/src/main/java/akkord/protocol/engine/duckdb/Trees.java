@@ -1,0 +1,184 @@
+package akkord.protocol.engine.duckdb;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Reads and edits DuckDB's syntax tree, in the form that {@code json_serialize_sql} gives it. */
+public final class Trees {
+
+    /** DuckDB limits the depth of expressions itself. */
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private Trees() {}
+
+    public static ObjectNode object() {
+        return NODES.objectNode();
+    }
+
+    /** Without an ObjectMapper, whose start would take a tenth of the first statement's time. */
+    public static JsonNode read(String json) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            parser.nextToken();
+            return read(parser);
+        } catch (IOException malformed) {
+            throw new IllegalArgumentException(malformed);
+        }
+    }
+
+    private static JsonNode read(JsonParser parser) throws IOException {
+        if (parser.hasToken(JsonToken.START_OBJECT)) {
+            ObjectNode object = object();
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                object.set(name, read(parser));
+            }
+            return object;
+        }
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            ArrayNode array = NODES.arrayNode();
+            while (parser.nextToken() != JsonToken.END_ARRAY) array.add(read(parser));
+            return array;
+        }
+        if (parser.hasToken(JsonToken.VALUE_STRING)) return NODES.textNode(parser.getText());
+        if (parser.hasToken(JsonToken.VALUE_NUMBER_INT)) return NODES.numberNode(parser.getBigIntegerValue());
+        if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) return NODES.numberNode(parser.getDoubleValue());
+        if (parser.hasToken(JsonToken.VALUE_TRUE) || parser.hasToken(JsonToken.VALUE_FALSE))
+            return NODES.booleanNode(parser.getBooleanValue());
+        return NODES.nullNode();
+    }
+
+    static String write(JsonNode tree) {
+        StringBuilder json = new StringBuilder();
+        write(tree, json);
+        return json.toString();
+    }
+
+    private static void write(JsonNode node, StringBuilder json) {
+        if (node.isTextual()) {
+            com.fasterxml.jackson.core.io.JsonStringEncoder.getInstance()
+                    .quoteAsString(node.textValue(), json.append('"'));
+            json.append('"');
+        } else if (node.isObject()) {
+            String separator = "";
+            json.append('{');
+            for (var field : node.properties()) {
+                write(
+                        field.getValue(),
+                        json.append(separator)
+                                .append('"')
+                                .append(field.getKey())
+                                .append("\":"));
+                separator = ",";
+            }
+            json.append('}');
+        } else if (node.isArray()) {
+            json.append('[');
+            for (int i = 0; i < node.size(); i++) write(node.get(i), json.append(i == 0 ? "" : ","));
+            json.append(']');
+        } else json.append(node.asText());
+    }
+
+    /** The kind of a query node, table reference, modifier or operator. */
+    public static String type(JsonNode node) {
+        return node.path("type").asText();
+    }
+
+    /** @param expressionClass such as FUNCTION, WINDOW, COLUMN_REF, CONSTANT, CAST, STAR or SUBQUERY */
+    public static boolean is(JsonNode node, String expressionClass) {
+        return node.path("class").asText().equals(expressionClass);
+    }
+
+    public static boolean isQuery(JsonNode node) {
+        return node.has("cte_map");
+    }
+
+    public static boolean isTable(JsonNode node) {
+        return node.has("sample") && node.has("alias");
+    }
+
+    /** In lower case; empty if the node is no call. */
+    public static String functionName(JsonNode node) {
+        return node.path("function_name").asText().toLowerCase(Locale.ROOT);
+    }
+
+    /** The parts of a column reference; empty if the node is none. */
+    public static List<String> columnPath(JsonNode node) {
+        List<String> path = new ArrayList<>();
+        if (is(node, "COLUMN_REF")) node.path("column_names").forEach(part -> path.add(part.asText()));
+        return path;
+    }
+
+    /** The last part of a column reference, in lower case; empty if the node is none. */
+    public static String columnName(JsonNode node) {
+        List<String> path = columnPath(node);
+        return path.isEmpty() ? "" : path.get(path.size() - 1).toLowerCase(Locale.ROOT);
+    }
+
+    /** Adds the strings at any depth, in their order. */
+    public static void texts(JsonNode node, List<String> found) {
+        if (node.isTextual()) found.add(node.asText());
+        for (JsonNode child : node) texts(child, found);
+    }
+
+    /** The text of a string or integer literal. */
+    public static Optional<String> literal(JsonNode node) {
+        JsonNode value = node.path("value").path("value");
+        boolean isDecimal = node.path("value").path("type").path("id").asText().equals("DECIMAL");
+        return is(node, "CONSTANT") && !isDecimal && (value.isTextual() || value.isIntegralNumber())
+                ? Optional.of(value.asText())
+                : Optional.empty();
+    }
+
+    /** The operands of nested ANDs; none if there is no condition. */
+    public static List<JsonNode> conjuncts(JsonNode condition) {
+        if (!condition.isObject()) return List.of();
+        if (!type(condition).equals("CONJUNCTION_AND")) return List.of(condition);
+        List<JsonNode> all = new ArrayList<>();
+        condition.path("children").forEach(child -> all.addAll(conjuncts(child)));
+        return all;
+    }
+
+    /** The matching objects at any depth, the root included; children before their parents. */
+    public static List<ObjectNode> all(JsonNode root, Predicate<JsonNode> wanted) {
+        List<ObjectNode> found = new ArrayList<>();
+        collect(root, wanted, found);
+        return found;
+    }
+
+    public static boolean any(JsonNode root, Predicate<JsonNode> wanted) {
+        return !all(root, wanted).isEmpty();
+    }
+
+    private static void collect(JsonNode node, Predicate<JsonNode> wanted, List<ObjectNode> found) {
+        for (JsonNode child : node) collect(child, wanted, found);
+        if (node instanceof ObjectNode object && wanted.test(node)) found.add(object);
+    }
+
+    /** Turns an expression into another, and keeps its alias. */
+    public static void replace(ObjectNode expression, ObjectNode replacement) {
+        String alias = expression.path("alias").asText();
+        ObjectNode copy = replacement.deepCopy();
+        expression.removeAll().setAll(copy);
+        expression.put("alias", alias);
+    }
+}

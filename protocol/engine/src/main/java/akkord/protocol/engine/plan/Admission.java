@@ -1,0 +1,66 @@
+package akkord.protocol.engine.plan;
+
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import akkord.protocol.sql.Token;
+import akkord.protocol.sql.Tokens;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Set;
+
+/**
+ * Admits only statements that read. DuckDB has no users, so a statement may name no table function that reads a file, runs other
+ * SQL, or shows DuckDB's own state. DuckDB's settings forbid files and extensions as well.
+ */
+final class Admission {
+
+    private static final Set<String> QUERIES = Set.of("SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE");
+    private static final Set<String> TABLES =
+            Set.of("BASE_TABLE", "SUBQUERY", "JOIN", "EMPTY", "EXPRESSION_LIST", "TABLE_FUNCTION");
+    private static final Set<String> TABLE_FUNCTIONS =
+            Set.of("generate_series", "range", "unnest", "json_each", "json_tree", "pg_get_keywords");
+
+    /** These plan SQL that this class has not seen, or reach beyond the statement. */
+    private static final Set<String> REFUSED_FUNCTIONS =
+            Set.of("json_serialize_plan", "write_log", "getenv", "akkord_count", "current_query");
+
+    private static final Set<String> WRITING = Set.of(
+            "insert", "update", "delete", "merge", "truncate", "create", "drop", "alter", "grant", "revoke", "copy");
+
+    private Admission() {}
+
+    static void checkStart(String statement) {
+        Tokens tokens = new Tokens(statement);
+        Token first = tokens.peek(0);
+        if (first.isAny("select", "with", "values", "table", "from", "(")) return;
+        if (first.kind() == Token.Kind.WORD && WRITING.contains(first.name()))
+            throw readOnly().at(tokens.position(first));
+        throw tokens.syntaxError(first).withHint("A query begins with SELECT, WITH or VALUES.");
+    }
+
+    static void check(JsonNode query) {
+        if (Trees.any(query, node -> Trees.isQuery(node) && !QUERIES.contains(Trees.type(node)))) throw readOnly();
+        for (JsonNode table : Trees.all(query, Trees::isTable)) {
+            if (!TABLES.contains(Trees.type(table)))
+                throw new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "FROM takes topics, joins, subqueries, VALUES and table functions");
+            String function = Trees.functionName(table.path("function"));
+            if (table.has("function") && !TABLE_FUNCTIONS.contains(function) && !WindowCall.isWindow(table))
+                throw new SqlFailure(
+                                SqlState.INSUFFICIENT_PRIVILEGE,
+                                "the table function \"" + function + "\" is not available")
+                        .withHint(
+                                "There are generate_series, range, unnest, json_each, json_tree, tumble, hop and session.");
+        }
+        for (JsonNode call : Trees.all(query, node -> REFUSED_FUNCTIONS.contains(Trees.functionName(node))))
+            throw new SqlFailure(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "the function \"" + Trees.functionName(call) + "\" is not available");
+    }
+
+    static SqlFailure readOnly() {
+        return new SqlFailure(SqlState.READ_ONLY_SQL_TRANSACTION, "SQL only reads topics")
+                .withHint("Write records with a producer.");
+    }
+}

@@ -1,0 +1,155 @@
+package akkord.protocol.engine.plan;
+
+import akkord.protocol.engine.catalog.Catalog;
+import akkord.protocol.engine.dialect.ErrorDialect;
+import akkord.protocol.engine.dialect.Shorthands;
+import akkord.protocol.engine.dialect.TokenDialect;
+import akkord.protocol.engine.dialect.TreeDialect;
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.ResultType;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.topic.Problems;
+import akkord.protocol.engine.topic.ReadRange;
+import akkord.protocol.engine.topic.TopicSnapshot;
+import akkord.protocol.engine.topic.TopicTable;
+import akkord.protocol.engine.topic.Topics;
+import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlType;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Plans one statement. */
+public final class Planner {
+
+    private final DuckSession duck;
+    private final Topics topics;
+    private final SqlRequest request;
+    private final Catalog catalog;
+    private final TreeDialect dialect;
+    private final ErrorDialect errors;
+
+    public Planner(DuckSession duck, Topics topics, RunStatement statement, String version) {
+        this.duck = duck;
+        this.topics = topics;
+        request = statement.getRequest();
+        catalog = new Catalog(duck, topics, statement.getUser());
+        dialect = new TreeDialect(duck, statement.getUser(), version);
+        errors = new ErrorDialect(request.getStatement());
+    }
+
+    /** For the topics as they are now. */
+    public Plan plan() {
+        ObjectNode query = parse();
+        dialect.fixClock(query, System.currentTimeMillis());
+        return withRareColumns(() -> bind(query.deepCopy()));
+    }
+
+    /** The statement's tree in DuckDB's dialect, with its tables not yet replaced. */
+    public ObjectNode parse() {
+        String statement =
+                Shorthands.expand(request.getStatement(), name -> topic(name).name());
+        Admission.checkStart(statement);
+        ObjectNode query = duck.parse(TokenDialect.translate(
+                request.toBuilder().setStatement(statement).build(), catalog::oid));
+        Admission.check(query);
+        dialect.translate(query);
+        return query;
+    }
+
+    /** Binds again if a column was missing, and the records that were not surveyed have more columns. */
+    public <T> T withRareColumns(Supplier<T> bind) {
+        try {
+            return bind.get();
+        } catch (DuckSession.Failed failed) {
+            if (ErrorDialect.missingColumn(failed).isEmpty() || !topics.findRareColumns()) throw failed;
+            return bind.get();
+        }
+    }
+
+    public TopicSnapshot topic(String name) {
+        try {
+            return topics.get(name);
+        } catch (SqlFailure refused) {
+            int whole = errors.positionOf(name);
+            throw refused.at(whole > 0 ? whole : errors.positionOf(name.replaceFirst("\\..*", "")));
+        }
+    }
+
+    public SqlFailure explain(DuckSession.Failed failed) {
+        if (failed.detail("exception_message").contains("Only SELECT statements")) return Admission.readOnly();
+        return errors.explain(failed, topics.columnNames());
+    }
+
+    private Plan bind(ObjectNode query) {
+        boolean hasParameters = Trees.any(query, node -> Trees.is(node, "PARAMETER"));
+        List<TableReference> tables = TableReference.in(query);
+        CatalogFilter filter = new CatalogFilter(tables);
+        List<ReadRange> ranges = new ArrayList<>();
+        // A statement that is only described does not tell which records it will read.
+        for (TableReference table : tables)
+            ranges.add(hasParameters ? ReadRange.ALL.withRecordsMax(0) : new Pushdown(duck).range(table));
+        for (int i = 0; i < tables.size(); i++) {
+            TableReference table = tables.get(i);
+            boolean isCatalog = !table.isWindow() && Catalog.has(table.schema(), table.name());
+            table.replace(
+                    duck,
+                    isCatalog ? catalog.select(table.schema(), table.name(), filter) : select(table, ranges.get(i)));
+        }
+        List<String> parameterTypes = hasParameters ? typeParameters(query) : List.of();
+        String sql = duck.print(query);
+        return new Plan(sql, duck.describe(sql), parameterTypes);
+    }
+
+    private String select(TableReference reference, ReadRange range) {
+        TopicSnapshot topic = topic(reference.name());
+        TopicTable table = topic.table(range);
+        String scan = duck.register(topic.rows(table, range));
+        String rows = reference.isLatest() ? TopicTable.latest(table.select(scan, column -> true)) : table.select(scan);
+        if (!reference.isWindow()) return rows;
+        WindowCall window = WindowCall.of(duck, reference);
+        Problems problems = topic.newProblems();
+        String counted = duck.counting(() -> problems.add(WindowCall.WITHOUT_TIME, 1), WindowCall.TIME);
+        String timed = "SELECT * FROM (" + window.timed(duck, rows, reference.alias()) + ") WHERE CASE WHEN "
+                + WindowCall.TIME + " IS NULL THEN " + counted + " ELSE true END";
+        return window.windows(timed, reference.alias());
+    }
+
+    /** Replaces each parameter by a NULL of its type. A type that neither the client nor DuckDB names is text. */
+    private List<String> typeParameters(ObjectNode query) {
+        List<ObjectNode> parameters = Trees.all(query, node -> Trees.is(node, "PARAMETER"));
+        int count = parameters.stream().mapToInt(Planner::number).max().orElse(0);
+        List<String> inferred = duck.parameterTypes(duck.print(query));
+        List<String> types = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            String declared =
+                    i < request.getParametersCount() ? request.getParameters(i).getType() : "";
+            if (!declared.isEmpty()) types.add(declared);
+            else
+                types.add(
+                        inferred.size() == count
+                                ? ResultType.of(inferred.get(i)).name()
+                                : SqlType.TEXT.typeName());
+        }
+        for (ObjectNode parameter : parameters) {
+            String type = types.get(number(parameter) - 1);
+            boolean isUnknown = type.equals(SqlType.TEXT.typeName())
+                    && !(inferred.size() == count
+                            && inferred.get(number(parameter) - 1).equals("VARCHAR"));
+            Trees.replace(
+                    parameter,
+                    duck.parseExpression(isUnknown ? "NULL" : "CAST(NULL AS " + TokenDialect.duckType(type) + ")"));
+        }
+        return types;
+    }
+
+    private static int number(ObjectNode parameter) {
+        int number = parameter.path("identifier").asInt();
+        if (number < 1)
+            throw new SqlFailure(akkord.protocol.sql.SqlState.SYNTAX_ERROR, "parameters are written $1, $2 and so on");
+        return number;
+    }
+}

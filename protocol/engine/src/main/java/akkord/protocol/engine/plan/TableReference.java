@@ -1,0 +1,102 @@
+package akkord.protocol.engine.plan;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.Trees;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A place in a statement that names a topic or a table of the catalogue, directly or in a window function.
+ *
+ * @param select the query in whose FROM it is
+ * @param schema {@code public}, {@code latest}, {@code information_schema}, or empty
+ * @param name with the parts before it that are no schema, since topic names may have dots
+ */
+public record TableReference(ObjectNode node, ObjectNode select, String schema, String name, String alias) {
+
+    public static final String LATEST = "latest";
+
+    private static final Set<String> SCHEMAS = Set.of("public", LATEST, "information_schema");
+
+    /** All but those that name a common table expression. A reference inside another's arguments comes before that. */
+    public static List<TableReference> in(ObjectNode query) {
+        List<TableReference> found = new ArrayList<>();
+        collect(query, query, Set.of(), found);
+        return found;
+    }
+
+    private static void collect(JsonNode node, ObjectNode select, Set<String> ctes, List<TableReference> found) {
+        if (Trees.isQuery(node)) {
+            collectInQuery((ObjectNode) node, ctes, found);
+            return;
+        }
+        for (JsonNode child : node) collect(child, select, ctes, found);
+        if (!Trees.isTable(node)) return;
+        if (WindowCall.isWindow(node)) found.add(of((ObjectNode) node, select, WindowCall.topicPath(node)));
+        if (!Trees.type(node).equals("BASE_TABLE")) return;
+        List<String> path = new ArrayList<>();
+        if (node.has("qualified_name")) Trees.texts(node.path("qualified_name"), path);
+        else
+            for (String part : List.of("catalog_name", "schema_name", "table_name"))
+                path.add(node.path(part).asText());
+        path.removeIf(String::isEmpty);
+        if (path.size() != 1 || !ctes.contains(folded(path.get(0)))) found.add(of((ObjectNode) node, select, path));
+    }
+
+    /** A common table expression is visible in those after it and in the query, and in itself only after a recursive UNION. */
+    private static void collectInQuery(ObjectNode query, Set<String> outer, List<TableReference> found) {
+        Set<String> visible = new HashSet<>(outer);
+        for (JsonNode cte : query.path("cte_map").path("map")) {
+            collect(cte.path("value"), query, visible, found);
+            visible.add(folded(cte.path("key").asText()));
+        }
+        for (var part : query.properties()) {
+            Set<String> scope = visible;
+            if (part.getKey().equals("right") && Trees.type(query).equals("RECURSIVE_CTE_NODE")) {
+                scope = new HashSet<>(visible);
+                scope.add(folded(query.path("cte_name").asText()));
+            }
+            if (!part.getKey().equals("cte_map")) collect(part.getValue(), query, scope, found);
+        }
+    }
+
+    /** As DuckDB compares names. */
+    private static String folded(String name) {
+        return com.google.common.base.Ascii.toLowerCase(name);
+    }
+
+    private static TableReference of(ObjectNode node, ObjectNode select, List<String> path) {
+        if (path.isEmpty()) path = List.of("");
+        int first = path.size() > 2 && path.get(0).equals("akkord") && SCHEMAS.contains(path.get(1)) ? 1 : 0;
+        boolean hasSchema = path.size() > first + 1 && SCHEMAS.contains(path.get(first));
+        String alias = node.path("alias").asText();
+        return new TableReference(
+                node,
+                select,
+                hasSchema ? path.get(first) : "",
+                String.join(".", path.subList(hasSchema ? first + 1 : 0, path.size())),
+                alias.isEmpty() ? path.get(path.size() - 1) : alias);
+    }
+
+    public boolean isLatest() {
+        return schema.equals(LATEST);
+    }
+
+    public boolean isWindow() {
+        return WindowCall.isWindow(node);
+    }
+
+    /** Puts a subquery in the table's place. */
+    public void replace(DuckSession duck, String query) {
+        ObjectNode subquery =
+                (ObjectNode) duck.parse("SELECT 1 FROM (" + query + ") AS t").path("from_table");
+        subquery.put("alias", alias);
+        subquery.set("sample", node.get("sample"));
+        subquery.set("column_name_alias", node.get("column_name_alias"));
+        node.removeAll().setAll(subquery);
+    }
+}

@@ -1,0 +1,121 @@
+package akkord.protocol.engine.topic;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.engine.duckdb.ResultType;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import org.duckdb.DuckDBWritableVector;
+
+/** The values of one field for a chunk of rows. A row is NULL until it gets a value. */
+final class FieldVector {
+
+    private final FieldType type;
+    private final String misfit;
+    private final boolean[] present;
+
+    /** Booleans, integers, or the bits of doubles. */
+    private final long[] numbers;
+
+    private final byte[][] texts;
+
+    FieldVector(TopicTable.Field field, int rows) {
+        type = field.type();
+        present = new boolean[rows];
+        numbers = new long[rows];
+        texts = new byte[rows][];
+        misfit = "a field \"" + field.name() + "\" that is not "
+                + (type.kind() == FieldType.Kind.TEXT
+                        ? "a string, and is read as its JSON text"
+                        : "of the type " + ResultType.of(type.sql()).element().longName() + ", and is read as NULL");
+    }
+
+    /** What is wrong with a record for which {@link #read} returns false. */
+    String misfit() {
+        return misfit;
+    }
+
+    void clear(int row) {
+        present[row] = false;
+    }
+
+    /** False if the value does not have the column's type. @param json what the parser reads */
+    boolean read(int row, JsonParser value, byte[] json) throws IOException {
+        JsonToken token = value.currentToken();
+        clear(row);
+        if (token == JsonToken.VALUE_NULL) return true;
+        return switch (type.kind()) {
+            case BOOLEAN -> token.isBoolean() && set(row, value.getBooleanValue() ? 1 : 0);
+            case INTEGER ->
+                token == JsonToken.VALUE_NUMBER_INT
+                        && value.getNumberType() != JsonParser.NumberType.BIG_INTEGER
+                        && set(row, value.getLongValue());
+            case DOUBLE -> token.isNumeric() && set(row, Double.doubleToRawLongBits(value.getDoubleValue()));
+            case DECIMAL -> token.isNumeric() && setDecimal(row, value);
+            case TEXT -> {
+                set(
+                        row,
+                        token.isStructStart()
+                                ? raw(value, json)
+                                : value.getText().getBytes(UTF_8));
+                yield token == JsonToken.VALUE_STRING;
+            }
+            case JSON -> set(row, raw(value, json));
+        };
+    }
+
+    void flush(DuckDBWritableVector vector, int rows) {
+        switch (type.kind()) {
+            case BOOLEAN, INTEGER, DOUBLE -> {
+                for (int row = 0; row < rows; row++) flushNumber(vector, row);
+            }
+            default -> {
+                byte[][] values = new byte[rows][];
+                for (int row = 0; row < rows; row++) if (present[row]) values[row] = texts[row];
+                vector.setStringUtf8Batch(0, values);
+                Arrays.fill(texts, 0, rows, null);
+            }
+        }
+    }
+
+    private void flushNumber(DuckDBWritableVector vector, int row) {
+        if (!present[row]) vector.setNull(row);
+        else if (type.kind() == FieldType.Kind.INTEGER) vector.setLong(row, numbers[row]);
+        else if (type.kind() == FieldType.Kind.DOUBLE) vector.setDouble(row, Double.longBitsToDouble(numbers[row]));
+        else vector.setBoolean(row, numbers[row] != 0);
+    }
+
+    private boolean setDecimal(int row, JsonParser value) throws IOException {
+        BigDecimal number;
+        try {
+            number = new BigDecimal(value.getText());
+        } catch (NumberFormatException hugeExponent) {
+            return false;
+        }
+        return number.scale() <= type.scale()
+                && (long) number.precision() - number.scale() <= FieldType.DECIMAL_DIGITS_MAX - type.scale()
+                && set(row, number.toPlainString().getBytes(UTF_8));
+    }
+
+    private boolean set(int row, long number) {
+        numbers[row] = number;
+        return present[row] = true;
+    }
+
+    private boolean set(int row, byte[] text) {
+        texts[row] = text;
+        return present[row] = true;
+    }
+
+    /** The value as it is written. */
+    private static byte[] raw(JsonParser value, byte[] json) throws IOException {
+        if (!value.currentToken().isStructStart() && !value.hasToken(JsonToken.VALUE_STRING))
+            return value.getText().getBytes(UTF_8);
+        int start = (int) value.currentTokenLocation().getByteOffset();
+        value.skipChildren().finishToken();
+        return Arrays.copyOfRange(json, start, (int) value.currentLocation().getByteOffset());
+    }
+}

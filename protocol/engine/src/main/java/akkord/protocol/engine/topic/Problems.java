@@ -1,0 +1,56 @@
+package akkord.protocol.engine.topic;
+
+import akkord.protocol.grpc.v1.SqlNotice;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Counts the records of one topic that could not be read as they are, by what was wrong. Any thread. */
+public final class Problems {
+
+    private static final class Count {
+        long records;
+        String first = "";
+    }
+
+    private final String topic;
+    private final Map<String, Count> counts = new LinkedHashMap<>();
+
+    public Problems(String topic) {
+        this.topic = topic;
+    }
+
+    /** @param what completes "3 records of orders have" */
+    synchronized void add(String what, int partition, long offset) {
+        Count count = counts.computeIfAbsent(what, added -> new Count());
+        if (count.records++ == 0) count.first = " (first in partition " + partition + " at offset " + offset + ")";
+    }
+
+    public synchronized void add(String what, long records) {
+        if (records > 0) counts.computeIfAbsent(what, added -> new Count()).records += records;
+    }
+
+    /** For a topic that was scanned twice, where a record must count once. */
+    synchronized void keepLarger(Problems other) {
+        other.counts.forEach((what, count) -> counts.merge(what, count, (a, b) -> a.records >= b.records ? a : b));
+    }
+
+    public synchronized long records() {
+        return counts.values().stream().mapToLong(count -> count.records).sum();
+    }
+
+    public synchronized List<SqlNotice> notices() {
+        List<SqlNotice> notices = new ArrayList<>();
+        counts.forEach((what, count) -> notices.add(SqlNotice.newBuilder()
+                .setRecords(count.records)
+                .setMessage(count.records
+                        + (count.records == 1 ? " record of \"" : " records of \"")
+                        + topic
+                        + (count.records == 1 ? "\" has " : "\" have ")
+                        + what
+                        + count.first)
+                .build()));
+        return notices;
+    }
+}

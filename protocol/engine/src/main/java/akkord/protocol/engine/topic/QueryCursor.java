@@ -1,0 +1,114 @@
+package akkord.protocol.engine.topic;
+
+import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.topic.ReadRange.Span;
+import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.FoundRecord;
+import akkord.protocol.grpc.v1.QueriedTopic;
+import akkord.protocol.grpc.v1.QueryProgress;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueryResponse;
+import com.google.protobuf.ByteString;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one partition after the other with the node's {@code Query} service, which uses the indexes, skips aborted records and
+ * follows leader changes. The node reads the next response while this one is being used.
+ */
+final class QueryCursor implements RecordCursor {
+
+    private static final int NONE = 0;
+
+    private final SessionLink link;
+    private final String topic;
+    private final List<Span> spans;
+    private final ReadRange range;
+    private final Progress progress;
+    private final Problems problems;
+    private Iterator<FoundRecord> records = Collections.emptyIterator();
+    private int partition = -1;
+    private int query = NONE;
+    private long position;
+    private long recordsLeft;
+
+    /** @param spans the offsets to read, by partition */
+    QueryCursor(
+            SessionLink link, String topic, List<Span> spans, ReadRange range, Progress progress, Problems problems) {
+        this.link = link;
+        this.topic = topic;
+        this.spans = spans;
+        this.range = range;
+        this.progress = progress;
+        this.problems = problems;
+        recordsLeft = range.timesMillis().isEmpty() ? 0 : range.recordsMax();
+        progress.expect(spans.stream().mapToLong(Span::length).sum());
+    }
+
+    @Override
+    public @Nullable FetchedRecord next() {
+        if (recordsLeft == 0) return null;
+        while (!records.hasNext()) {
+            if (query == NONE && !openNextPartition()) return null;
+            receive();
+        }
+        recordsLeft--;
+        return records.next().getRecord();
+    }
+
+    @Override
+    public int partition() {
+        return partition;
+    }
+
+    @Override
+    public void close() {
+        if (query != NONE) link.request(NodeCall.newBuilder().setId(query).setClose(true));
+        query = NONE;
+    }
+
+    private boolean openNextPartition() {
+        do if (++partition >= spans.size()) return false;
+        while (spans.get(partition).isEmpty());
+        Span span = spans.get(partition);
+        QueryRequest.Builder request = QueryRequest.newBuilder()
+                .addTopics(QueriedTopic.newBuilder().setName(topic).addPartitions(partition))
+                .setFromOffset(span.from())
+                .setBelowOffset(span.below())
+                .setBelowIsCommitted(true)
+                .setMaxRecords(recordsLeft);
+        if (range.timesMillis().from() != Long.MIN_VALUE)
+            request.setSinceMs(range.timesMillis().from());
+        if (range.timesMillis().below() != Long.MAX_VALUE)
+            request.setUntilMs(range.timesMillis().below());
+        range.key().map(ByteString::copyFromUtf8).ifPresent(request::setKey);
+        position = span.from();
+        query = link.newCallId();
+        link.request(NodeCall.newBuilder().setId(query).setQuery(request));
+        return true;
+    }
+
+    private void receive() {
+        QueryResponse response = link.result(query, QueryResponse.parser());
+        if (response == null) {
+            advanceTo(spans.get(partition).below());
+            close();
+            return;
+        }
+        link.request(NodeCall.newBuilder().setId(query).setNext(true));
+        for (QueryProgress step : response.getProgressList()) {
+            if (step.hasError()) throw SessionLink.failure(step.getError());
+            problems.add("a malformed batch, which was skipped and counts as one record", step.getUnreadableBatches());
+            advanceTo(step.getFromOffset());
+        }
+        records = response.getRecordsList().iterator();
+    }
+
+    private void advanceTo(long offset) {
+        progress.done(Math.max(0, offset - position));
+        position = Math.max(position, offset);
+    }
+}

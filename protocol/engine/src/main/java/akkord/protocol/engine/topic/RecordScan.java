@@ -1,0 +1,170 @@
+package akkord.protocol.engine.topic;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.engine.duckdb.RowSource;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.Header;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import org.duckdb.DuckDBDataChunkWriter;
+import org.duckdb.DuckDBWritableVector;
+
+/** Writes records into DuckDB's chunks. Parses the values only if a field is needed. */
+final class RecordScan implements RowSource.Scan {
+
+    private static final int CHUNK_ROWS = 2048;
+    private static final int CHUNK_BYTES = 4 << 20;
+
+    /** In milliseconds: the end of the year 9999. */
+    private static final long TIMESTAMP_MAX = 253_402_300_799_999L;
+
+    private static final RecordColumn[] RECORD = RecordColumn.values();
+
+    private final TopicTable table;
+    private final int[] columns;
+    private final RecordCursor cursor;
+    private final Problems problems;
+    private final Map<String, FieldVector> fields = new HashMap<>();
+    private final FieldVector[] vectors;
+
+    /** Only a scan that reads all columns reports the fields that have none. */
+    private final boolean readsAllFields;
+
+    private final FetchedRecord[] records = new FetchedRecord[CHUNK_ROWS];
+    private final int[] partitions = new int[CHUNK_ROWS];
+    private final List<String> misfits = new ArrayList<>();
+    private final JsonObjects.FieldReader reader = this::readField;
+    private byte[] json = new byte[0];
+    private int rows;
+
+    RecordScan(TopicTable table, int[] columns, RecordCursor cursor, Problems problems) {
+        this.table = table;
+        this.columns = columns;
+        this.cursor = cursor;
+        this.problems = problems;
+        for (int column : columns)
+            if (column >= RECORD.length) fields.put(field(column).name(), new FieldVector(field(column), CHUNK_ROWS));
+        vectors = fields.values().toArray(FieldVector[]::new);
+        readsAllFields = fields.size() == table.fields().size();
+    }
+
+    @Override
+    public int fill(DuckDBDataChunkWriter chunk) {
+        long rowsMax = Math.min(CHUNK_ROWS, chunk.capacity());
+        long bytes = 0;
+        for (rows = 0; rows < rowsMax && bytes < CHUNK_BYTES; rows++) {
+            FetchedRecord record = cursor.next();
+            if (record == null) break;
+            records[rows] = record;
+            partitions[rows] = cursor.partition();
+            bytes += record.getKey().size() + record.getValue().size();
+            for (int i = 0; i < record.getHeadersCount(); i++)
+                bytes += record.getHeaders(i).getSerializedSize();
+            if (vectors.length > 0) readFields(record);
+        }
+        for (int i = 0; i < columns.length && rows > 0; i++) {
+            if (columns[i] < RECORD.length) write(RECORD[columns[i]], chunk.vector(i));
+            else Objects.requireNonNull(fields.get(field(columns[i]).name())).flush(chunk.vector(i), rows);
+        }
+        Arrays.fill(records, 0, rows, null);
+        return rows;
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+
+    private TopicTable.Field field(int column) {
+        return table.fields().get(column - RECORD.length);
+    }
+
+    private void readFields(FetchedRecord record) {
+        for (FieldVector vector : vectors) vector.clear(rows);
+        if (!record.hasValue()) return;
+        misfits.clear();
+        json = record.getValue().toByteArray();
+        if (JsonObjects.read(json, reader)) {
+            for (int i = 0; i < misfits.size(); i++) count(misfits.get(i), rows);
+            return;
+        }
+        for (FieldVector vector : vectors) vector.clear(rows);
+        String what = record.getValue().isValidUtf8() ? "a JSON object" : "UTF-8";
+        count("a value that is not " + what + ", whose fields are read as NULL", rows);
+    }
+
+    private void readField(String name, JsonParser value) throws IOException {
+        FieldVector vector = fields.get(name);
+        String misfit = null;
+        if (vector != null && !vector.read(rows, value, json)) misfit = vector.misfit();
+        if (vector == null && readsAllFields)
+            misfit = "a field without a column (akkord.sql.columns-max), which only _value shows";
+        if (misfit != null && !misfits.contains(misfit)) misfits.add(misfit);
+    }
+
+    private void write(RecordColumn column, DuckDBWritableVector vector) {
+        byte[][] texts = new byte[rows][];
+        for (int row = 0; row < rows; row++) {
+            FetchedRecord record = records[row];
+            switch (column) {
+                case PARTITION -> vector.setInt(row, partitions[row]);
+                case OFFSET -> vector.setLong(row, record.getOffset());
+                case TIMESTAMP -> writeTimestamp(vector, row);
+                case TOMBSTONE -> vector.setBoolean(row, !record.hasValue());
+                case KEY -> {
+                    if (record.hasKey()) texts[row] = text(record.getKey(), "a key", row);
+                }
+                case VALUE -> {
+                    if (record.hasValue()) texts[row] = text(record.getValue(), "a _value", row);
+                }
+                case HEADERS -> texts[row] = headers(record, row);
+            }
+        }
+        if (column.vector() == org.duckdb.DuckDBColumnType.VARCHAR) vector.setStringUtf8Batch(0, texts);
+    }
+
+    private void writeTimestamp(DuckDBWritableVector vector, int row) {
+        long millis = records[row].getTimestampMs();
+        if (millis >= 0 && millis <= TIMESTAMP_MAX) vector.setLong(row, millis * 1000);
+        else vector.setNull(row);
+        if (millis > TIMESTAMP_MAX) count("a timestamp after the year 9999, which is read as NULL", row);
+    }
+
+    private byte[] text(ByteString bytes, String what, int row) {
+        if (bytes.isValidUtf8()) return bytes.toByteArray();
+        count(what + " that is not UTF-8, and is shown in hexadecimal", row);
+        return ("\\x" + HexFormat.of().formatHex(bytes.toByteArray())).getBytes(UTF_8);
+    }
+
+    /** A JSON object. Of headers with one name the last counts. */
+    private byte[] headers(FetchedRecord record, int row) {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (Header header : record.getHeadersList())
+            values.put(
+                    header.getName(),
+                    header.hasValue() ? quoted(new String(text(header.getValue(), "a header", row), UTF_8)) : "null");
+        StringJoiner object = new StringJoiner(",", "{", "}");
+        values.forEach((name, value) -> object.add(quoted(name) + ":" + value));
+        return object.toString().getBytes(UTF_8);
+    }
+
+    private static String quoted(String text) {
+        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    }
+
+    private void count(String what, int row) {
+        problems.add(what, partitions[row], records[row].getOffset());
+    }
+}

@@ -1,0 +1,175 @@
+package akkord.protocol.engine.topic;
+
+import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.topic.ReadRange.Span;
+import akkord.protocol.grpc.engine.EngineSetup;
+import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.engine.TopicColumns;
+import akkord.protocol.grpc.engine.TopicState;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.SqlNotice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+
+/**
+ * A topic up to fixed offsets, and its columns.
+ *
+ * <p>The columns must fit every record that a statement reads, so those records are surveyed first. The node remembers how far a
+ * topic was surveyed, and the next statement reads only what is new. A statement on a part of a large topic surveys only that part
+ * and the newest records.
+ */
+public final class TopicSnapshot {
+
+    /** How many of the newest records stand for a topic that is too large to survey. */
+    private static final int SAMPLE_RECORDS = 2000;
+
+    private final SessionLink link;
+    private final EngineSetup setup;
+    private final TopicState state;
+    private final Progress discovery;
+    private final Progress scans;
+    private final List<Span> spans;
+    private final FieldSurvey survey;
+    private final List<Problems> problems = new CopyOnWriteArrayList<>();
+
+    /** By partition. */
+    private List<Span> unsurveyed;
+
+    private boolean isSampled;
+
+    /** False if the statement only lists the topic in the catalogue. */
+    private boolean isQueried;
+
+    TopicSnapshot(SessionLink link, EngineSetup setup, TopicState state, Progress discovery, Progress scans) {
+        this.link = link;
+        this.setup = setup;
+        this.state = state;
+        this.discovery = discovery;
+        this.scans = scans;
+        spans = state.getPartitionsList().stream()
+                .map(span -> new Span(span.getFrom(), span.getBelow()))
+                .toList();
+        TopicColumns known = state.getColumns();
+        survey = new FieldSurvey(known.getFieldsList(), setup.getColumnsMax());
+        unsurveyed = IntStream.range(0, state.getPartitionsCount())
+                .mapToObj(partition -> spans.get(partition)
+                        .and(new Span(
+                                partition < known.getReadBelowCount() ? known.getReadBelow(partition) : 0,
+                                Long.MAX_VALUE)))
+                .toList();
+    }
+
+    public String name() {
+        return state.getName();
+    }
+
+    public String id() {
+        return state.getColumns().getTopicId();
+    }
+
+    /** The committed records, by partition. */
+    public List<Span> spans() {
+        return spans;
+    }
+
+    /** Columns that fit all records in the range. */
+    public TopicTable table(ReadRange range) {
+        isQueried = true;
+        if (range.equals(ReadRange.ALL) || count(unsurveyed) <= setup.getDiscoveryRecordsMax()) surveyAll();
+        else {
+            sample();
+            // The first records of the topic are not the first of its unsurveyed part.
+            List<Span> part = within(range.recordsMax() == Long.MAX_VALUE ? unsurveyed : spans(), range);
+            survey(part, range);
+        }
+        return table();
+    }
+
+    /** The columns of the newest records and of those surveyed before. For listing many topics. */
+    public TopicTable sampledTable() {
+        if (count(unsurveyed) <= SAMPLE_RECORDS) surveyAll();
+        else sample();
+        return table();
+    }
+
+    /** The columns as far as they are known. */
+    public TopicTable table() {
+        return TopicTable.of(name(), survey.summaries());
+    }
+
+    /** For records beyond this snapshot. */
+    public FieldSurvey survey() {
+        return survey;
+    }
+
+    public RecordRows rows(TopicTable table, ReadRange range) {
+        List<Span> part = within(spans(), range);
+        long estimate = range.key().isPresent() ? 1 : Math.min(range.recordsMax(), count(part));
+        return new RecordRows(
+                table,
+                estimate,
+                counted -> new QueryCursor(link, name(), part, range, scans, counted),
+                this::newProblems);
+    }
+
+    /** Counts that are reported with the statement's result. */
+    public Problems newProblems() {
+        Problems added = new Problems(name());
+        problems.add(added);
+        return added;
+    }
+
+    boolean findRareColumns() {
+        if (!isQueried) return false;
+        int before = survey.summaries().size();
+        surveyAll();
+        return survey.summaries().size() > before;
+    }
+
+    List<SqlNotice> notices() {
+        Problems all = new Problems(name());
+        problems.forEach(all::keepLarger);
+        return all.notices();
+    }
+
+    private void surveyAll() {
+        if (count(unsurveyed) == 0) return;
+        survey(unsurveyed, ReadRange.ALL);
+        unsurveyed = spans().stream()
+                .map(span -> new Span(span.below(), span.below()))
+                .toList();
+        TopicColumns.Builder known = TopicColumns.newBuilder().setTopicId(id()).addAllFields(survey.summaries());
+        unsurveyed.forEach(span -> known.addReadBelow(span.below()));
+        link.request(NodeCall.newBuilder().setRemember(known));
+    }
+
+    private void sample() {
+        if (isSampled) return;
+        isSampled = true;
+        int each = Math.max(1, SAMPLE_RECORDS / unsurveyed.size());
+        survey(
+                unsurveyed.stream()
+                        .map(span -> span.and(new Span(span.below() - each, span.below())))
+                        .toList(),
+                ReadRange.ALL);
+    }
+
+    private void survey(List<Span> part, ReadRange range) {
+        try (RecordCursor records = new QueryCursor(link, name(), part, range, discovery, new Problems(name()))) {
+            for (FetchedRecord record = records.next(); record != null; record = records.next()) survey.add(record);
+        }
+    }
+
+    private static List<Span> within(List<Span> spans, ReadRange range) {
+        List<Span> part = new ArrayList<>();
+        for (Span span : spans)
+            part.add(range.partitions().test(part.size()) ? span.and(range.offsets()) : new Span(0, 0));
+        return part;
+    }
+
+    private static long count(List<Span> spans) {
+        return spans.stream().mapToLong(Span::length).sum();
+    }
+}

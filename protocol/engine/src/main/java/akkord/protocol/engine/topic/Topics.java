@@ -1,0 +1,97 @@
+package akkord.protocol.engine.topic;
+
+import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.grpc.engine.EngineSetup;
+import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.engine.TopicState;
+import akkord.protocol.grpc.v1.ListTopicsResponse;
+import akkord.protocol.grpc.v1.SqlNotice;
+import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.NearestName;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The topics as one statement sees them: those that its user may read, each as it was when the statement first named it. */
+public final class Topics {
+
+    private final SessionLink link;
+    private final EngineSetup setup;
+    private final Progress discovery;
+    private final Progress scans;
+    private final Map<String, TopicSnapshot> snapshots = new LinkedHashMap<>();
+    private @Nullable List<String> names;
+
+    public Topics(SessionLink link, EngineSetup setup) {
+        this.link = link;
+        this.setup = setup;
+        discovery = new Progress(link, true);
+        scans = new Progress(link, false);
+    }
+
+    /** Sorted. */
+    public List<String> names() {
+        if (names == null)
+            names =
+                    link
+                            .call(NodeCall.newBuilder().setListTopics(true), ListTopicsResponse.parser())
+                            .getTopicsList()
+                            .stream()
+                            .map(TopicSummary::getName)
+                            .sorted()
+                            .toList();
+        return names;
+    }
+
+    /** The topic with this name, or else the only one whose name differs from it in case. */
+    public TopicSnapshot get(String name) {
+        try {
+            return exactly(name);
+        } catch (SqlFailure refused) {
+            if (refused.state() != SqlState.UNDEFINED_TABLE && refused.state() != SqlState.INSUFFICIENT_PRIVILEGE)
+                throw refused;
+            List<String> similar =
+                    names().stream().filter(name::equalsIgnoreCase).toList();
+            if (similar.size() == 1) return exactly(similar.get(0));
+            SqlFailure failure = refused.state() == SqlState.UNDEFINED_TABLE
+                    ? new SqlFailure(SqlState.UNDEFINED_TABLE, "relation \"" + name + "\" does not exist")
+                    : refused;
+            throw failure.withHint(NearestName.to(name, names())
+                    .map(nearest -> "Perhaps you meant the topic " + Lexer.quoteName(nearest) + ".")
+                    .orElse(""));
+        }
+    }
+
+    /** Reads the records that were skipped when the columns were found. False if that adds no column. */
+    public boolean findRareColumns() {
+        boolean found = false;
+        for (TopicSnapshot topic : snapshots.values()) found |= topic.findRareColumns();
+        return found;
+    }
+
+    /** Of all topics that the statement has named. */
+    public List<String> columnNames() {
+        return snapshots.values().stream()
+                .flatMap(topic -> topic.table().columns().stream())
+                .map(akkord.protocol.engine.duckdb.DuckSession.Column::name)
+                .toList();
+    }
+
+    /** About the values that did not fit in the scans so far. */
+    public List<SqlNotice> notices() {
+        return snapshots.values().stream()
+                .flatMap(topic -> topic.notices().stream())
+                .toList();
+    }
+
+    private TopicSnapshot exactly(String name) {
+        return snapshots.computeIfAbsent(name, absent -> {
+            TopicState state = link.call(NodeCall.newBuilder().setDescribeTopic(name), TopicState.parser());
+            return new TopicSnapshot(link, setup, state, discovery, scans);
+        });
+    }
+}

@@ -1,0 +1,66 @@
+-- Run once when an engine process starts.
+
+-- PostgreSQL's behaviour where DuckDB has a choice.
+SET GLOBAL integer_division = true;
+SET GLOBAL default_null_order = 'nulls_last_on_asc_first_on_desc';
+SET GLOBAL ieee_floating_point_ops = false;
+SET GLOBAL TimeZone = 'UTC';
+SET GLOBAL Calendar = 'gregorian';
+SET GLOBAL errors_as_json = true;
+
+-- TreeDialect calls these.
+CREATE MACRO pg_addend(value SMALLINT) AS value, (value INTEGER) AS value, (value BIGINT) AS CAST(value AS DECIMAL(19, 0)), (value) AS value;
+CREATE MACRO pg_numeric(value) AS value * CAST(1 AS DECIMAL(1, 0));
+CREATE MACRO pg_float8(part) AS CAST(part AS DOUBLE);
+CREATE MACRO pg_seconds(microseconds) AS CAST(microseconds AS DOUBLE) / 1000000;
+
+-- Functions of PostgreSQL that DuckDB lacks or names otherwise.
+CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);
+CREATE MACRO date_bin(stride, source, origin) AS time_bucket(CAST(stride AS INTERVAL), source, CAST(origin AS TIMESTAMPTZ));
+CREATE MACRO jsonb_array_length(list) AS CAST(json_array_length(list) AS INTEGER);
+CREATE MACRO json_typeof(value) AS CASE json_type(value)
+    WHEN 'VARCHAR' THEN 'string' WHEN 'BIGINT' THEN 'number' WHEN 'UBIGINT' THEN 'number' WHEN 'DOUBLE' THEN 'number'
+    ELSE lower(json_type(value)) END;
+CREATE MACRO jsonb_typeof(value) AS json_typeof(value);
+CREATE MACRO to_jsonb(value) AS to_json(value);
+CREATE MACRO quote_ident(name) AS
+    CASE WHEN regexp_full_match(name, '[a-z_][a-z0-9_]*') THEN name ELSE '"' || replace(name, '"', '""') || '"' END;
+
+-- The functions that clients call on the catalogue. An odd oid is a view in the schema latest.
+CREATE MACRO current_database() AS 'akkord';
+CREATE MACRO current_catalog() AS 'akkord';
+CREATE MACRO current_schema() AS 'public';
+CREATE MACRO current_schemas(implicit) AS CASE WHEN implicit THEN ['pg_catalog', 'public'] ELSE ['public'] END;
+CREATE MACRO current_setting(name) AS CASE lower(name)
+    WHEN 'server_version' THEN '15.0' WHEN 'server_version_num' THEN '150000' WHEN 'server_encoding' THEN 'UTF8'
+    WHEN 'client_encoding' THEN 'UTF8' WHEN 'standard_conforming_strings' THEN 'on' WHEN 'search_path' THEN 'public'
+    WHEN 'max_index_keys' THEN '32' WHEN 'timezone' THEN system.main.current_setting('TimeZone')
+    ELSE error('unrecognized configuration parameter "' || name || '"') END;
+CREATE MACRO pg_table_is_visible(oid) AS oid % 2 = 0;
+CREATE MACRO pg_encoding_to_char(encoding) AS 'UTF8';
+CREATE MACRO pg_is_in_recovery() AS false;
+CREATE MACRO format_type(oid, modifier) AS CASE oid
+    WHEN 16 THEN 'boolean' WHEN 17 THEN 'bytea' WHEN 20 THEN 'bigint' WHEN 21 THEN 'smallint' WHEN 23 THEN 'integer'
+    WHEN 25 THEN 'text' WHEN 114 THEN 'json' WHEN 700 THEN 'real' WHEN 701 THEN 'double precision' WHEN 1082 THEN 'date'
+    WHEN 1083 THEN 'time without time zone' WHEN 1114 THEN 'timestamp without time zone'
+    WHEN 1184 THEN 'timestamp with time zone' WHEN 1186 THEN 'interval' WHEN 2950 THEN 'uuid'
+    WHEN 1700 THEN 'numeric' || CASE WHEN modifier > 0 THEN '(' || ((modifier - 4) >> 16) || ',' || ((modifier - 4) & 65535) || ')' ELSE '' END
+    ELSE '???' END;
+CREATE MACRO pg_get_expr(expression, relation) AS NULL::VARCHAR, (expression, relation, pretty) AS NULL::VARCHAR;
+CREATE MACRO pg_get_constraintdef(oid) AS NULL::VARCHAR, (oid, pretty) AS NULL::VARCHAR;
+CREATE MACRO pg_get_indexdef(oid) AS NULL::VARCHAR, (oid, position, pretty) AS NULL::VARCHAR;
+CREATE MACRO pg_get_viewdef(oid) AS NULL::VARCHAR, (oid, pretty) AS NULL::VARCHAR;
+CREATE MACRO pg_get_statisticsobjdef_columns(oid) AS NULL::VARCHAR;
+CREATE MACRO pg_relation_is_publishable(oid) AS false;
+CREATE MACRO pg_table_size(oid) AS NULL::BIGINT;
+CREATE MACRO pg_total_relation_size(oid) AS NULL::BIGINT;
+CREATE MACRO obj_description(oid) AS NULL::VARCHAR, (oid, catalog) AS NULL::VARCHAR;
+CREATE MACRO pg_get_keywords() AS TABLE SELECT keyword_name AS word FROM duckdb_keywords() WHERE keyword_category = 'reserved';
+-- JDBC calls it only on pg_index, which has no rows.
+CREATE MACRO _pg_expandarray(list) AS {'x': list[1], 'n': 1};
+CREATE MACRO array_upper(list, dimension) AS nullif(len(list), 0);
+
+-- No file, no network, and no way back. A statement's connection may still choose its time zone and its buffer.
+SET GLOBAL enable_external_access = false;
+SET GLOBAL allowed_configs = ['TimeZone', 'streaming_buffer_size'];
+SET GLOBAL lock_configuration = true;

@@ -1,0 +1,28 @@
+package akkord.protocol.services.sql;
+
+import akka.actor.typed.ActorSystem;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.Rights;
+import akkord.protocol.services.common.LocalLeaders;
+import java.nio.file.Path;
+
+/**
+ * The parts of a node that SQL needs.
+ *
+ * @param folder for the temporary files of the engine processes
+ * @param version of Akkord
+ */
+public record SqlContext(
+        ActorSystem<?> system,
+        MetadataCache metadata,
+        LocalLeaders leaders,
+        Authorizer authorizer,
+        Path folder,
+        String version) {
+
+    Rights rights(Caller caller) {
+        return authorizer.rights(caller, "akkord.v1.Sql/Execute");
+    }
+}

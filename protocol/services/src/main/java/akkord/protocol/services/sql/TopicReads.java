@@ -1,0 +1,139 @@
+package akkord.protocol.services.sql;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorSystem;
+import akka.stream.Attributes;
+import akka.stream.StreamDetachedException;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.SinkQueueWithCancel;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.engine.CallResult;
+import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.engine.OffsetSpan;
+import akkord.protocol.grpc.engine.TopicColumns;
+import akkord.protocol.grpc.engine.TopicState;
+import akkord.protocol.grpc.v1.Failure;
+import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.ListTopicsResponse;
+import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
+import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.sql.process.EngineCalls;
+import com.google.common.cache.Cache;
+import com.google.protobuf.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Reads topics for one statement, under the rights and quotas of its caller. An engine process has no other access to data. */
+final class TopicReads implements EngineCalls {
+
+    private final SqlContext context;
+    private final CallerServices caller;
+    private final Rights rights;
+    private final Cache<String, TopicColumns> columns;
+    private final Map<Integer, SinkQueueWithCancel<QueryResponse>> queries = new HashMap<>();
+
+    /** @param columns by topic id; shared by all statements */
+    TopicReads(SqlContext context, CallerServices caller, Cache<String, TopicColumns> columns) {
+        this.context = context;
+        this.caller = caller;
+        this.rights = context.rights(caller.caller());
+        this.columns = columns;
+    }
+
+    @Override
+    public synchronized void answer(NodeCall call, Consumer<CallResult> reply) {
+        if (call.hasRemember()) columns.put(call.getRemember().getTopicId(), call.getRemember());
+        else if (call.hasClose())
+            Optional.ofNullable(queries.remove(call.getId())).ifPresent(SinkQueueWithCancel::cancel);
+        else
+            completedFuture(call).thenCompose(this::result).whenComplete((message, failure) -> {
+                // The statement has closed the query.
+                if (failure != null && GrpcStatuses.cause(failure) instanceof StreamDetachedException) return;
+                CallResult.Builder result = CallResult.newBuilder().setId(call.getId());
+                if (failure != null) result.setFailure(failure(CallFailure.of(failure)));
+                else if (message.isEmpty()) result.setEnd(true);
+                else result.setMessage(message.get().toByteString());
+                reply.accept(result.build());
+            });
+    }
+
+    @Override
+    public synchronized void close() {
+        queries.values().forEach(SinkQueueWithCancel::cancel);
+        queries.clear();
+    }
+
+    private CompletionStage<? extends Optional<? extends Message>> result(NodeCall call) {
+        return switch (call.getKindCase()) {
+            case LIST_TOPICS -> completedFuture(Optional.of(readableTopics()));
+            case DESCRIBE_TOPIC -> describe(call.getDescribeTopic()).thenApply(Optional::of);
+            case FETCH -> caller.service(Fetch.class).fetch(call.getFetch()).thenApply(Optional::of);
+            case QUERY -> open(call, context.system()).pull();
+            case NEXT -> Objects.requireNonNull(queries.get(call.getId())).pull();
+            default -> throw new IllegalArgumentException("no result for " + call.getKindCase());
+        };
+    }
+
+    private SinkQueueWithCancel<QueryResponse> open(NodeCall call, ActorSystem<?> system) {
+        SinkQueueWithCancel<QueryResponse> query = caller.service(Query.class)
+                .query(call.getQuery())
+                .runWith(Sink.<QueryResponse>queue().withAttributes(Attributes.inputBuffer(1, 1)), system);
+        queries.put(call.getId(), query);
+        return query;
+    }
+
+    private ListTopicsResponse readableTopics() {
+        ListTopicsResponse.Builder list = ListTopicsResponse.newBuilder();
+        for (TopicImage topic : context.metadata().image().topics().values())
+            if (!topic.internal() && rights.allows(Operation.READ, Resource.topic(topic.name())))
+                list.addTopics(TopicSummary.newBuilder().setName(topic.name()));
+        return list.build();
+    }
+
+    /** Checks the right first, so that the error does not reveal whether the topic exists. */
+    private CompletionStage<TopicState> describe(String name) {
+        rights.require(Operation.READ, Resource.topic(name));
+        TopicImage topic = context.leaders().topic(name);
+        String id = topic.id().toString();
+        // Read before the bounds, so that the columns cover no offset beyond them.
+        TopicColumns known = Objects.requireNonNullElse(
+                columns.getIfPresent(id),
+                TopicColumns.newBuilder().setTopicId(id).build());
+        List<TopicPartition> partitions = IntStream.range(0, topic.partitions().size())
+                .mapToObj(number -> new TopicPartition(name, number))
+                .toList();
+        return new TopicCalls(caller).allBounds(partitions).thenApply(bounds -> {
+            TopicState.Builder state = TopicState.newBuilder().setName(name).setColumns(known);
+            for (TopicPartition partition : partitions) {
+                TopicCalls.Bounds span = Objects.requireNonNull(bounds.get(partition));
+                state.addPartitions(
+                        OffsetSpan.newBuilder().setFrom(span.start()).setBelow(span.end()));
+            }
+            return state.build();
+        });
+    }
+
+    private static Failure failure(CallFailure failure) {
+        return Failure.newBuilder()
+                .setCode(failure.code().value())
+                .setReason(failure.reason())
+                .setMessage(failure.getMessage())
+                .build();
+    }
+}

@@ -1,0 +1,74 @@
+package akkord.protocol.services.sql.process;
+
+import akkord.protocol.grpc.engine.EngineSetup;
+import java.io.File;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * How an engine process is started: by the node's JVM and with its class path, followed by DuckDB's jars.
+ *
+ * @param version of Akkord
+ */
+public record EngineCommand(SqlSettings settings, String version) {
+
+    private static final String MAIN_CLASS = "akkord.protocol.engine.EngineMain";
+
+    /** The folder with DuckDB's jars. The start script sets it. */
+    private static final String LIBRARIES = "program.sql-libraries";
+
+    private static final Path NICE = Path.of("/usr/bin/nice");
+
+    ProcessBuilder process(Path folder) {
+        List<String> command = new ArrayList<>();
+        if (settings.niceness() > 0 && Files.isExecutable(NICE))
+            command.addAll(List.of(NICE.toString(), "-n", Integer.toString(settings.niceness())));
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(
+                List.of("-cp", classPath(), "-Xms32m", "-Xmn16m", "-Xmx" + settings.memoryBytesMax() / 4 / 1024 + "k"));
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-Xss8m", "-Xshare:auto"));
+        // Standard output carries the messages, and all files go into the folder.
+        command.addAll(List.of("-Xlog:disable", "-XX:+DisplayVMOutputToStderr", "-XX:-UsePerfData"));
+        command.addAll(List.of("-XX:-CreateCoredumpOnCrash", "-XX:+SuppressFatalErrorMessage"));
+        command.add("-Djava.io.tmpdir=" + folder);
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(EngineCommand::isInherited)
+                .forEach(command::add);
+        command.add(MAIN_CLASS);
+        ProcessBuilder process = new ProcessBuilder(command);
+        // The node's environment may hold passwords, and options for its own JVM.
+        process.environment().keySet().retainAll(List.of("PATH", "LANG", "LC_ALL", "LD_LIBRARY_PATH", "SystemRoot"));
+        process.environment().put("MALLOC_ARENA_MAX", "2");
+        return process;
+    }
+
+    /** Half of the process's memory is DuckDB's to manage. The rest is for the JVM, and for what DuckDB does not count. */
+    EngineSetup setup(Path folder) {
+        return EngineSetup.newBuilder()
+                .setFolder(folder.toString())
+                .setMemoryBytesMax(settings.memoryBytesMax() / 2)
+                .setSpillBytesMax(settings.spillBytesMax())
+                .setThreads(settings.threads())
+                .setColumnsMax(settings.columnsMax())
+                .setRowBytesMax(settings.rowBytesMax())
+                .setDiscoveryRecordsMax(settings.discoveryRecordsMax())
+                .setVersion(version)
+                .build();
+    }
+
+    private static boolean isInherited(String option) {
+        return option.startsWith("-XX:SharedArchiveFile=")
+                || option.startsWith("-XX:TieredStopAtLevel=")
+                || option.startsWith("--enable-native-access=")
+                || option.startsWith("--sun-misc-unsafe-memory-access=");
+    }
+
+    private static String classPath() {
+        String node = System.getProperty("java.class.path");
+        String libraries = System.getProperty(LIBRARIES);
+        return libraries == null ? node : node + File.pathSeparator + libraries + File.separator + "*";
+    }
+}

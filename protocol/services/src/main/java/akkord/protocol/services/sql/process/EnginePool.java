@@ -1,0 +1,156 @@
+package akkord.protocol.services.sql.process;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorSystem;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Engine processes that are started on demand and ended when they have been idle for a while. A statement that has a process to itself
+ * can be killed without harm to others. Any thread.
+ */
+public final class EnginePool {
+
+    /**
+     * @param statementsEach how many statements share a process
+     * @param waitingMax how many more may wait for one
+     * @param setting the name of the limit, for the error
+     */
+    public record Size(int processes, int statementsEach, int waitingMax, String setting) {}
+
+    private static final class Slot {
+        final EngineProcess process;
+        int statements;
+        Cancellable idleTimer = Cancellable.alreadyCancelled();
+
+        Slot(EngineProcess process) {
+            this.process = process;
+        }
+    }
+
+    private final ActorSystem<?> system;
+    private final EngineCommand command;
+    private final Path folder;
+    private final Size size;
+    private final List<Slot> slots = new ArrayList<>();
+    private final Deque<CompletableFuture<EngineProcess>> waiting = new ArrayDeque<>();
+    private long started;
+    private boolean isClosed;
+
+    /** @param folder the folder of each process is named so, with a number at the end */
+    public EnginePool(ActorSystem<?> system, EngineCommand command, Path folder, Size size) {
+        this.system = system;
+        this.command = command;
+        this.folder = folder;
+        this.size = size;
+    }
+
+    /** Deletes the folders that earlier processes left when the machine stopped. Blocks. */
+    public static void deleteLeftovers(Path parent) {
+        EngineProcess.delete(parent);
+    }
+
+    /** Call {@link #release} once for the result. Cancelling the future gives up the wait. */
+    synchronized CompletableFuture<EngineProcess> acquire() {
+        if (isClosed) return CompletableFuture.failedFuture(stopping());
+        waiting.removeIf(CompletableFuture::isDone);
+        EngineProcess free = waiting.isEmpty() ? take() : null;
+        if (free != null) return CompletableFuture.completedFuture(free);
+        if (waiting.size() >= size.waitingMax()) return CompletableFuture.failedFuture(busy());
+        CompletableFuture<EngineProcess> turn = new CompletableFuture<>();
+        waiting.add(turn);
+        Cancellable timer = schedule(command.settings().waitMax(), () -> turn.completeExceptionally(busy()));
+        turn.whenComplete((process, failure) -> timer.cancel());
+        return turn;
+    }
+
+    synchronized void release(EngineProcess process) {
+        for (Slot slot : slots)
+            if (slot.process.equals(process) && --slot.statements == 0)
+                slot.idleTimer = schedule(command.settings().idleMax(), () -> endIfIdle(slot));
+        serveWaiting();
+    }
+
+    /** Kills all processes, and completes when they and their folders are gone. */
+    public synchronized CompletionStage<Void> close() {
+        isClosed = true;
+        for (CompletableFuture<EngineProcess> turn : waiting)
+            system.executionContext().execute(() -> turn.completeExceptionally(stopping()));
+        waiting.clear();
+        slots.forEach(slot -> slot.process.kill(stopping()));
+        return CompletableFuture.allOf(
+                slots.stream().map(slot -> slot.process.ended()).toArray(CompletableFuture[]::new));
+    }
+
+    SqlSettings settings() {
+        return command.settings();
+    }
+
+    Cancellable schedule(Duration delay, Runnable task) {
+        return system.scheduler().scheduleOnce(delay, task, system.executionContext());
+    }
+
+    private @Nullable EngineProcess take() {
+        Slot chosen = slots.stream()
+                .filter(slot -> slot.statements < size.statementsEach() && slot.process.isAlive())
+                .findFirst()
+                .orElseGet(() -> slots.size() < size.processes() ? start() : null);
+        if (chosen == null) return null;
+        chosen.statements++;
+        chosen.idleTimer.cancel();
+        return chosen.process;
+    }
+
+    private Slot start() {
+        Slot slot =
+                new Slot(EngineProcess.start(command, folder.resolveSibling(folder.getFileName() + "-" + ++started)));
+        slots.add(slot);
+        slot.process.ended().thenRunAsync(() -> ended(slot), system.executionContext());
+        return slot;
+    }
+
+    private synchronized void ended(Slot slot) {
+        slot.idleTimer.cancel();
+        slots.remove(slot);
+        serveWaiting();
+    }
+
+    private synchronized void endIfIdle(Slot slot) {
+        if (slot.statements == 0) slot.process.kill(stopping());
+    }
+
+    private void serveWaiting() {
+        while (!waiting.isEmpty()) {
+            if (waiting.peek().isDone()) {
+                waiting.remove();
+                continue;
+            }
+            EngineProcess free = take();
+            if (free == null) return;
+            CompletableFuture<EngineProcess> turn = waiting.remove();
+            system.executionContext().execute(() -> {
+                if (!turn.complete(free)) release(free);
+            });
+        }
+    }
+
+    private SqlFailure busy() {
+        return new SqlFailure(
+                SqlState.INSUFFICIENT_RESOURCES,
+                "this node already runs " + size.processes() * size.statementsEach() + " such statements ("
+                        + size.setting() + "): try again later, or at another node");
+    }
+
+    private static SqlFailure stopping() {
+        return new SqlFailure(SqlState.ADMIN_SHUTDOWN, "the node is stopping: try again at another node");
+    }
+}

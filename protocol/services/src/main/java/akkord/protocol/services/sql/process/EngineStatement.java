@@ -1,0 +1,206 @@
+package akkord.protocol.services.sql.process;
+
+import akka.Done;
+import akka.NotUsed;
+import akka.actor.Cancellable;
+import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.engine.FromEngine;
+import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.grpc.engine.ToEngine;
+import akkord.protocol.grpc.v1.SqlResponse;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One statement in an engine process. The process sends a few responses ahead of the client, and then waits for demand. A statement
+ * that is stopped is first asked to end; if it does not, its process is killed.
+ */
+public final class EngineStatement implements EngineProcess.Session {
+
+    /** Lets a small result and its columns leave the process, which is then free, before the client reads. */
+    private static final int RESPONSES_AHEAD = 3;
+
+    /** The heap that a decoded value takes besides its text. */
+    private static final int VALUE_BYTES = 80;
+
+    private final EnginePool pool;
+    private final RunStatement run;
+    private final EngineCalls calls;
+    private final MemoryAccount memory;
+    private final Deque<SqlResponse> responses = new ArrayDeque<>();
+    private @Nullable CompletableFuture<Optional<SqlResponse>> pull;
+    private @Nullable CompletableFuture<EngineProcess> turn;
+
+    /** Set while the statement runs. */
+    private @Nullable EngineProcess process;
+
+    private int number;
+    private Cancellable timer = Cancellable.alreadyCancelled();
+
+    /** Whether the last response is queued or delivered. The process may still be working. */
+    private boolean isAnswered;
+
+    private EngineStatement(EnginePool pool, RunStatement run, EngineCalls calls, MemoryBudget budget) {
+        this.pool = pool;
+        this.run = run;
+        this.calls = calls;
+        this.memory = budget.open(Pool.IN_FLIGHT);
+    }
+
+    /** Each run of the source runs the statement. It never fails: its last element is {@code done} or {@code error}. */
+    public static Source<SqlResponse, NotUsed> source(
+            EnginePool pool, RunStatement run, Supplier<EngineCalls> calls, MemoryBudget budget) {
+        return Source.unfoldResourceAsync(
+                () -> CompletableFuture.completedFuture(new EngineStatement(pool, run, calls.get(), budget).start()),
+                EngineStatement::next,
+                EngineStatement::close);
+    }
+
+    private synchronized EngineStatement start() {
+        CompletableFuture<EngineProcess> acquired = pool.acquire();
+        turn = acquired;
+        acquired.whenComplete((free, failure) -> {
+            if (failure == null) begin(free);
+            else if (failure instanceof SqlFailure refused) stop(refused);
+        });
+        return this;
+    }
+
+    private synchronized void begin(EngineProcess free) {
+        if (isAnswered) {
+            pool.release(free);
+            return;
+        }
+        process = free;
+        try {
+            number = free.open(this);
+        } catch (SqlFailure ended) {
+            lost(ended);
+            return;
+        }
+        free.send(message().setRun(run));
+        free.send(message().setDemand(RESPONSES_AHEAD));
+        limitTime();
+    }
+
+    private void limitTime() {
+        Duration asked =
+                Duration.ofMillis(Integer.toUnsignedLong(run.getRequest().getTimeoutMs()));
+        Duration timeMax = pool.settings().timeMax();
+        boolean isAsked = !asked.isZero() && asked.compareTo(timeMax) < 0;
+        Duration limit = isAsked ? asked : timeMax;
+        String message = "canceling statement due to statement timeout of " + limit.toMillis() + " ms"
+                + (isAsked ? "" : " (akkord.sql.time-max)");
+        timer = pool.schedule(limit, () -> stop(new SqlFailure(SqlState.QUERY_CANCELED, message)));
+    }
+
+    @Override
+    public synchronized void received(FromEngine message) {
+        EngineProcess running = process;
+        if (running == null) return;
+        if (message.hasCall()) {
+            ToEngine.Builder reply = message();
+            if (!isAnswered) calls.answer(message.getCall(), result -> running.send(reply.setResult(result)));
+            return;
+        }
+        SqlResponse response = message.getResponse();
+        if (isLast(response)) leaveProcess();
+        queue(response);
+    }
+
+    @Override
+    public synchronized void lost(SqlFailure why) {
+        leaveProcess();
+        queue(SqlErrors.response(why));
+    }
+
+    private void leaveProcess() {
+        EngineProcess running = process;
+        if (running == null) return;
+        process = null;
+        timer.cancel();
+        calls.close();
+        running.close(number);
+        pool.release(running);
+    }
+
+    private synchronized void stop(SqlFailure why) {
+        if (isAnswered) return;
+        queue(SqlErrors.response(why));
+        if (turn != null) turn.cancel(false);
+        EngineProcess running = process;
+        if (running == null) return;
+        calls.close();
+        running.send(message().setCancel(true));
+        timer.cancel();
+        timer = pool.schedule(pool.settings().cancelWithin(), this::killIfRunning);
+    }
+
+    private synchronized void killIfRunning() {
+        if (process != null)
+            process.kill(new SqlFailure(
+                    SqlState.SYSTEM_ERROR,
+                    "the SQL engine's process was killed, because a statement in it did not stop"));
+    }
+
+    private void queue(SqlResponse response) {
+        if (isAnswered) return;
+        if (!memory.addUnlessOverdrawn(weight(response))) {
+            stop(new SqlFailure(SqlState.OUT_OF_MEMORY, MemoryAccount.EXHAUSTED));
+            return;
+        }
+        isAnswered = isLast(response);
+        responses.add(response);
+        deliver();
+    }
+
+    private synchronized CompletionStage<Optional<SqlResponse>> next() {
+        CompletableFuture<Optional<SqlResponse>> next = new CompletableFuture<>();
+        pull = next;
+        // The client has taken the previous response.
+        memory.set(responses.stream().mapToLong(EngineStatement::weight).sum());
+        deliver();
+        return next;
+    }
+
+    private void deliver() {
+        CompletableFuture<Optional<SqlResponse>> waiting = pull;
+        if (waiting == null || (responses.isEmpty() && !isAnswered)) return;
+        pull = null;
+        if (process != null && !isAnswered) process.send(message().setDemand(1));
+        waiting.complete(Optional.ofNullable(responses.poll()));
+    }
+
+    private synchronized CompletionStage<Done> close() {
+        stop(new SqlFailure(SqlState.QUERY_CANCELED, "canceling statement due to user request"));
+        responses.clear();
+        memory.close();
+        return CompletableFuture.completedFuture(Done.done());
+    }
+
+    private ToEngine.Builder message() {
+        return ToEngine.newBuilder().setSession(number);
+    }
+
+    private static boolean isLast(SqlResponse response) {
+        return response.hasDone() || response.hasError();
+    }
+
+    private static long weight(SqlResponse response) {
+        int rows = response.getRows().getRowsCount();
+        if (rows == 0) return 0;
+        return response.getSerializedSize()
+                + (long) VALUE_BYTES * rows * (1 + response.getRows().getRows(0).getValuesCount());
+    }
+}
