@@ -129,6 +129,18 @@ class LayeringTest {
                 .check(OURS);
     }
 
+    /** A node never loads DuckDB: only the engine's process does. */
+    @Test
+    void onlyTheEngineUsesDuckDbAndNothingUsesTheEngine() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("akkord.protocol.engine..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.duckdb..", "akkord.protocol.engine..")
+                .check(OURS);
+    }
+
     @Test
     void theDoorsReachTheInsideThroughTheProtocolOnly() {
         classes()

@@ -50,6 +50,10 @@ class PackagesTest {
             Akkord.run("hello\n".getBytes(UTF_8), akkord("produce", "greetings", server))
                     .succeeded();
             assertThat(folder.resolve("my work/data/log/greetings-0")).isDirectory();
+            assertThat(Akkord.run(new byte[0], akkord("sql", "SELECT upper(_value) FROM greetings", server))
+                            .succeeded()
+                            .out())
+                    .contains("HELLO");
 
             ProcessBuilder healthCheck = new ProcessBuilder(
                     PACKAGES.resolve("container/akkord-ready").toString());

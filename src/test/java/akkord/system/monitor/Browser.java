@@ -9,12 +9,12 @@ import akkord.system.kafka.Ran;
 import java.util.Map;
 
 /** Headless Chromium, driven by one of the scripts in {@code src/test/clients/console}. */
-final class Browser {
+public final class Browser {
 
     private Browser() {}
 
     /** Fails unless all tests of the script pass. */
-    static void runs(String script, RunningNode node, Map<String, String> environment) {
+    public static void runs(String script, RunningNode node, Map<String, String> environment) {
         Debian.needs("chromium", "/usr/bin/chromium");
         Debian.needs("kcat", "/usr/bin/kcat");
         ProcessBuilder command = new ProcessBuilder("/usr/bin/node", script)

@@ -1,0 +1,226 @@
+package akkord.system.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.system.Eventually;
+import akkord.system.Ports;
+import akkord.system.RunningNode;
+import akkord.system.kafka.Debian;
+import akkord.system.kafka.Ran;
+import akkord.system.security.SecuredSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** A node with TLS, users, ACLs and small limits for SQL: what a user may read, and what a statement may take. */
+@Execution(ExecutionMode.CONCURRENT)
+@ResourceLock("secured sql node")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SecuredSqlTest {
+
+    private static final String PASSWORD = "secret-of-the-clerk";
+    private static final Duration WITHIN = Duration.ofSeconds(90);
+    private static final int PORT = Ports.free();
+
+    /** Sorts more than fits into the memory. */
+    private static final String SPILLING = "SELECT n, md5(n::text) FROM generate_series(1, 1000000000) n ORDER BY 2";
+
+    @TempDir
+    static Path folder;
+
+    private static SecuredSettings secured;
+    private static RunningNode node;
+    private static KafkaProducer<String, String> producer;
+
+    @BeforeAll
+    static void start() throws Exception {
+        secured = new SecuredSettings(folder);
+        String settings = secured.option(
+                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users=User:admin");
+        Files.createDirectories(temporary().resolve("query-1"));
+        node = RunningNode.start(
+                folder.resolve("node"),
+                settings,
+                "--sql-port=" + PORT,
+                SqlNode.SAME_PRIORITY,
+                "-Dakkord.sql.memory-max=500MiB",
+                "-Dakkord.sql.running-max=1",
+                "-Dakkord.sql.cancel-within=500ms");
+        assertThat(temporary()).as("what a power failure has left").doesNotExist();
+        try (Admin admin = Admin.create(secured.admin(node.kafkaServer()))) {
+            SecuredSettings.addUser(admin, "clerk", PASSWORD);
+            admin.createTopics(List.of(new NewTopic("sales", 1, (short) 1), new NewTopic("salaries", 1, (short) 1)))
+                    .all()
+                    .get();
+            admin.createAcls(List.of(clerkMay(AclOperation.READ, "sales"), clerkMay(AclOperation.DESCRIBE, "salaries")))
+                    .all()
+                    .get();
+        }
+        producer =
+                new KafkaProducer<>(secured.admin(node.kafkaServer()), new StringSerializer(), new StringSerializer());
+        producer.send(new ProducerRecord<>("sales", "{\"item\":\"tea\"}")).get();
+        producer.send(new ProducerRecord<>("salaries", "{\"pay\":1}")).get();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (producer != null) producer.close(Duration.ZERO);
+        if (node != null) node.close();
+    }
+
+    @Test
+    @Order(1)
+    void aLoginNeedsTlsAndTheRightPasswordAndStartsNoProcess() throws SQLException {
+        for (String login : List.of("user=clerk&password=wrong", "user=stranger&password=" + PASSWORD))
+            assertThatThrownBy(() -> connect(login))
+                    .isInstanceOfSatisfying(SQLException.class, refused -> assertThat(refused.getSQLState())
+                            .isEqualTo("28P01"));
+        assertThatThrownBy(() -> connect("user=clerk&password=" + PASSWORD + "&sslmode=disable"))
+                .hasMessageContaining("requires TLS");
+
+        clerk().close();
+
+        assertThat(engines()).isEmpty();
+    }
+
+    @Test
+    void aUserReadsOnlyTheTopicsThatItMayRead() throws SQLException {
+        try (Connection sql = clerk()) {
+            assertThat(Rows.of(sql, "SELECT current_user, item FROM sales")).containsExactly("clerk|tea");
+            for (String table : List.of(
+                    "salaries",
+                    "latest.salaries",
+                    "no_such_topic",
+                    "tumble(salaries, _timestamp, '1 s')",
+                    "sales WHERE EXISTS (FROM salaries)"))
+                assertThat(Rows.error(sql, "SELECT count(*) FROM " + table).getSQLState())
+                        .as(table)
+                        .isEqualTo("42501");
+            assertThat(Rows.of(sql, "SELECT DISTINCT table_name FROM information_schema.columns"))
+                    .containsExactly("sales");
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void psqlLogsInWithScramOverTls() {
+        Debian.needs("postgresql-client", "/usr/bin/psql");
+        ProcessBuilder psql = new ProcessBuilder(
+                "/usr/bin/psql",
+                "-XAtc",
+                "SELECT item FROM sales",
+                "host=127.0.0.1 port=" + PORT + " user=clerk sslmode=verify-full sslrootcert="
+                        + secured.authority().certificate());
+        psql.environment().put("PGPASSWORD", PASSWORD);
+
+        assertThat(Ran.of(psql).succeeded().out()).isEqualTo("tea\n");
+    }
+
+    /** DuckDB does not count the first statement's memory, and does not interrupt the second. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aStatementThatTakesTooMuchMemoryOrTimeIsEndedWithItsProcess() throws Exception {
+        try (Connection sql = clerk()) {
+            assertThat(Rows.error(sql, "SELECT length(repeat('x', 2000000000 + n)) FROM generate_series(1, 2) n")
+                            .getMessage())
+                    .contains("akkord.sql.memory-max");
+            producer.send(new ProducerRecord<>("salaries", "{\"pay\":2}")).get();
+
+            assertThat(Rows.of(sql, "SELECT 1")).containsExactly("1");
+            ProcessHandle stuck = engines().get(0);
+            Rows.run(sql, "SET statement_timeout = '2s'");
+            assertThat(Rows.error(
+                                    sql,
+                                    "SELECT levenshtein(repeat('a', 1000000 + n), repeat('b', 1000000)) FROM generate_series(1, 2) n")
+                            .getSQLState())
+                    .isEqualTo("57014");
+            Eventually.holds("the process is killed", WITHIN, () -> !stuck.isAlive());
+
+            Rows.run(sql, "RESET statement_timeout");
+            assertThat(Rows.error(sql, "SELECT repeat('x', 9000000)").getMessage())
+                    .contains("akkord.sql.row-size-max");
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void noProcessAndNoFileOutlivesAKilledNode() throws Exception {
+        try (Connection sql = clerk()) {
+            CompletableFuture.runAsync(() -> Rows.error(sql, SPILLING), task -> new Thread(task).start());
+            Eventually.holds("the statement spills", WITHIN, () -> files().stream()
+                    .anyMatch(file -> file.getParent().endsWith("spill")));
+            List<ProcessHandle> engines = engines();
+
+            node.close();
+
+            // Without an init process that reaps it, an orphan stays as a zombie, which has no command.
+            Eventually.holds("the process has ended", WITHIN, () -> engines.stream()
+                    .noneMatch(engine -> engine.info().command().isPresent()));
+            assertThat(engines).hasSize(1);
+            assertThat(files()).isEmpty();
+        }
+    }
+
+    private static Path temporary() {
+        return folder.resolve("node/sql-temp");
+    }
+
+    private static List<Path> files() throws Exception {
+        try (Stream<Path> all = Files.walk(temporary())) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private static List<ProcessHandle> engines() {
+        return ProcessHandle.of(node.pid()).orElseThrow().children().toList();
+    }
+
+    private static Connection clerk() throws SQLException {
+        return connect("user=clerk&password=" + PASSWORD);
+    }
+
+    private static Connection connect(String login) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + PORT + "/akkord?sslmode=verify-full&sslrootcert="
+                        + secured.authority().certificate() + "&" + login);
+    }
+
+    private static AclBinding clerkMay(AclOperation operation, String topic) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:clerk", "*", operation, AclPermissionType.ALLOW));
+    }
+}
