@@ -12,6 +12,7 @@ import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.security.AclCommand;
 import akkord.sharding.cli.security.QuotaCommand;
 import akkord.sharding.cli.security.UserCommand;
+import akkord.sharding.cli.sql.SqlCommand;
 import akkord.sharding.cli.topic.TopicCommand;
 import akkord.sharding.cli.transaction.TransactionCommand;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class AkkordCommand implements Runnable {
             ProduceCommand.class,
             ConsumeCommand.class,
             QueryCommand.class,
+            SqlCommand.class,
             GroupCommand.class,
             QueueCommand.class,
             TransactionCommand.class,

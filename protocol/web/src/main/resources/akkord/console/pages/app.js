@@ -15,6 +15,7 @@ import { Queue } from './queue.js';
 import { Queues } from './queues.js';
 import { Security } from './security.js';
 import { SignIn } from './sign-in.js';
+import { Sql } from './sql.js';
 import { Story } from './story.js';
 import { Subject } from './subject.js';
 import { Subjects } from './subjects.js';
@@ -30,6 +31,7 @@ const SECTIONS = [
   { id: 'queues', title: 'Queues', All: Queues, One: Queue },
   { id: 'schemas', title: 'Schemas', All: Subjects, One: Subject },
   { id: 'story', title: 'Story', All: Story },
+  { id: 'sql', title: 'SQL', All: Sql },
   { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
   { id: 'balance', title: 'Balance', All: Balance },
   { id: 'security', title: 'Security', All: Security, One: Security, titleOf: () => 'Security' },

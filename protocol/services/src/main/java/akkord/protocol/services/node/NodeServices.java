@@ -24,6 +24,7 @@ import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.Security;
+import akkord.protocol.grpc.v1.Sql;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
@@ -153,11 +154,13 @@ public final class NodeServices {
         Supplier<Queues> allQueues =
                 Suppliers.memoize(() -> temporaryQueues.get().open());
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
+        LazySql sql = new LazySql(system, context);
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
                 new Service<>(Payloads.name, Payloads.class, new PayloadsService(context.payloads(system))),
                 new Service<>(Query.name, Query.class, query),
+                Service.perCaller(Sql.name, Sql.class, sql::of),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
                 new Service<>(Schemas.name, Schemas.class, schemas(system, context)),

@@ -34,6 +34,8 @@ import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.SchemasHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
+import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
@@ -49,6 +51,7 @@ final class GrpcServices {
             new ServiceRow<>(Fetch.description, Fetch.class, FetchHandlerFactory::create),
             new ServiceRow<>(Query.description, Query.class, QueryHandlerFactory::create),
             new ServiceRow<>(Payloads.description, Payloads.class, PayloadsHandlerFactory::create),
+            new ServiceRow<>(Sql.description, Sql.class, SqlHandlerFactory::create),
             new ServiceRow<>(Topics.description, Topics.class, TopicsHandlerFactory::create),
             new ServiceRow<>(Monitor.description, Monitor.class, MonitorHandlerFactory::create),
             new ServiceRow<>(Schemas.description, Schemas.class, SchemasHandlerFactory::create),

@@ -79,6 +79,8 @@ import akkord.protocol.grpc.v1.ScrapeRequest;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.SetUserRequest;
+import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.Transactions;
@@ -146,6 +148,7 @@ public final class ConsoleRoutes {
                 streaming(Query.class, "Query", QueryRequest::getDefaultInstance, Query::query),
                 unary(Payloads.class, "Decode", DecodeRecordsRequest::getDefaultInstance, Payloads::decode),
                 unary(Payloads.class, "Encode", EncodePayloadsRequest::getDefaultInstance, Payloads::encode),
+                streaming(Sql.class, "Execute", SqlRequest::getDefaultInstance, Sql::execute),
                 unary(Groups.class, "List", ListGroupsRequest::getDefaultInstance, Groups::list),
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
