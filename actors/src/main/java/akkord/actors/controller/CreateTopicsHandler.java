@@ -86,7 +86,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                             : Optional.empty())
                     .ifPresent(refusal -> {
                         throw new RefusedException(refusal);
-            });
+                    });
             RoutingChecks.check(topic.config(), partitionCount(topic), state.featureLevel());
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);
             QueueTopics.check(state, topic.name(), replicas.size(), topic.config());

@@ -6,8 +6,8 @@ import akkord.protocol.grpc.v1.StoredCut;
 import akkord.protocol.grpc.v1.StoredTopic;
 import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.Restore;
-import akkord.sharding.backup.SchemaRestore;
 import akkord.sharding.backup.RestoreFromStore;
+import akkord.sharding.backup.SchemaRestore;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
 /** {@code akkord restore}. */
 @Command(
         name = "restore",
-        description = "Bring the topics, schemas, settings and groups of a backup, or tiered topics from the object store, into a running cluster.",
+        description =
+                "Bring the topics, schemas, settings and groups of a backup, or tiered topics from the object store, into a running cluster.",
         footer = {
             "",
             "The backup is checked first. Its topics must not be there; start their clients",

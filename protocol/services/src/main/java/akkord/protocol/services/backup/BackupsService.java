@@ -64,12 +64,10 @@ public final class BackupsService implements Backups {
     private final BackupHolds holds;
     private final LedLogs logs;
     private final GroupPositions groups;
-    private final ActorSystem<?> system;
 
     public BackupsService(ActorSystem<?> system, BackupContext context) {
         this.system = system;
         this.context = context;
-        this.system = system;
         this.holds = BackupHolds.of(system);
         this.logs = new LedLogs(system, context);
         this.groups = new GroupPositions(system, context);

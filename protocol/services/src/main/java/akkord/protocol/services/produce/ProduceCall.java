@@ -68,7 +68,7 @@ public final class ProduceCall {
     private final MetadataCache metadata;
     private final ProducerIds ids;
     private final Routers routers;
- private final Supplier<PayloadContext> payloads;
+    private final Supplier<PayloadContext> payloads;
     private final KeylessTurns turns = new KeylessTurns();
     private final SharedProducer shared = new SharedProducer(this::producer);
 

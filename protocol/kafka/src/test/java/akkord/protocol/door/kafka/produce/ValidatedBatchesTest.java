@@ -172,7 +172,7 @@ class ValidatedBatchesTest {
                 node.image.nodes(),
                 Map.of(
                         FaultyNode.TOPIC,
-                        node.image.topics().get(FaultyNode.TOPIC).withConfig(settings)),
+                        node.image.topics().get(FaultyNode.TOPIC).withConfig(settings, node.image.version() + 1)),
                 Map.of());
     }
 }
