@@ -18,6 +18,15 @@ final class TopicConfigKeys {
     private static final String FOREVER = Long.toString(Long.MAX_VALUE);
 
     static final List<ConfigKey> ALL = List.of(
+            key("akkord.queue", STRING, null, """
+                    Makes the topic a durable work queue, and holds the queue's name and options, as in \
+                    `name=orders&ttl-ms=60000`. Once set, it cannot change. Akkord's own.""").inEffect(),
+            key(RoutingSettings.BY, STRING, "key", """
+                    What chooses the partition of a record that names none: `key`, `round-robin`, `header:NAME`, or \
+                    `json:POINTER` for a field of the value. Kafka's clients choose for themselves. Akkord's own.""").inEffect(),
+            key(RoutingSettings.VALUES, LIST, "", """
+                    Partitions for particular values of `akkord.routing.by`, such as `eu:0,us:1-3,*:4`. Without `*`, \
+                    other values are hashed over all partitions. Akkord's own.""").inEffect(),
             key("akkord.topic.retention.bytes", LONG, "-1", """
                     Bytes that all partitions of the topic may take together, each counted once, before the oldest \
                     segments are deleted, in whichever partition they are; -1 is no limit. Akkord's own.""").atLeast(-1).inEffect(),
@@ -101,14 +110,16 @@ final class TopicConfigKeys {
                             "-2",
                             "With tiered storage, bytes of a partition kept on local disk; -2 follows `retention.bytes`.")
                     .atLeast(-2)
-                    .from("log.local.retention.bytes"),
+                    .from("log.local.retention.bytes")
+                    .inEffect(),
             key(
                             "local.retention.ms",
                             LONG,
                             "-2",
                             "With tiered storage, milliseconds records stay on local disk; -2 follows `retention.ms`.")
                     .atLeast(-2)
-                    .from("log.local.retention.ms"),
+                    .from("log.local.retention.ms")
+                    .inEffect(),
             key(
                             "max.compaction.lag.ms",
                             LONG,
@@ -177,20 +188,23 @@ final class TopicConfigKeys {
                             "With tiered storage, milliseconds a segment rests before it is copied; -1 follows `local.retention.ms`.")
                     .atLeast(-1),
             key(
-                    "remote.log.copy.disable",
-                    BOOLEAN,
-                    "false",
-                    "With tiered storage, stop copying segments to the remote tier."),
+                            "remote.log.copy.disable",
+                            BOOLEAN,
+                            "false",
+                            "With tiered storage, stop uploading segments. Those in the object store stay readable.")
+                    .inEffect(),
             key(
-                    "remote.log.delete.on.disable",
-                    BOOLEAN,
-                    "false",
-                    "Delete a topic's remote segments when its tiered storage is switched off."),
+                            "remote.log.delete.on.disable",
+                            BOOLEAN,
+                            "false",
+                            "Must be true to switch tiered storage off, which deletes the topic's remote segments.")
+                    .inEffect(),
             key(
-                    "remote.storage.enable",
-                    BOOLEAN,
-                    "false",
-                    "Whether the topic uses tiered storage, which Akkord does not have yet."),
+                            "remote.storage.enable",
+                            BOOLEAN,
+                            "false",
+                            "Whether closed segments are uploaded to the object store (`akkord.store`).")
+                    .inEffect(),
             key("retention.bytes", LONG, "-1", """
                     Bytes a partition may take before its oldest segments are deleted; -1 is no limit. Per partition, \
                     not per topic.""").from("log.retention.bytes").inEffect(),

@@ -20,8 +20,14 @@ public enum Feature {
     BALANCE(3, "balancing and draining nodes"),
 
     PARTITION_HISTORY(4, "partition counts that are fixed when a gRPC transaction begins"),
+    QUEUES(4, "durable queues"),
+    ROUTING_RULES(4, "routing rules of topics"),
+    TEMPORARY_QUEUES(4, "temporary queues"),
+    SHARE_DELAYS(4, "delayed records and retry pauses in share groups"),
     SCHEMA_REGISTRY(4, "the schema registry, and ACLs of subjects"),
+    TIERED_STORAGE(4, "tiered storage"),
     RELAYED_READS(4, "reserving memory before records of another node arrive"),
+    SCHEMA_VALIDATION(4, "topics that check records against schemas"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 

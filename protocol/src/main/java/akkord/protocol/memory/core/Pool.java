@@ -12,16 +12,24 @@ public enum Pool {
     HTTP_CONNECTIONS(Area.HEAP, 10),
     /** Open connections of the Kafka port. */
     KAFKA_CONNECTIONS(Area.HEAP, 8),
+    /** Open connections of the optional protocols, such as STOMP. */
+    DOOR_CONNECTIONS(Area.HEAP, 10),
     /** The fixed cost of open calls and streams. */
     CALLS(Area.HEAP, 6),
     /** Request data that HTTP/2 has received and the call has not read. */
     HTTP2_BUFFERS(Area.HEAP, 8),
     /** Messages and bodies that are arriving, or wait to be decoded. */
     RECEIVING(Area.HEAP, 6),
+    /** Messages of durable queues that are being read, or wait for their consumer's socket. */
+    QUEUE_MESSAGES(Area.HEAP, 4),
     /** Decoded requests, fetched records, query results and unsent responses. */
     IN_FLIGHT(Area.HEAP, 16),
     /** Records that were read ahead for HTTP's streams, sockets and consumers. */
     HTTP_RECORDS(Area.HEAP, 4),
+    /** Records that the shared reader holds for subscribers. Never waits: slow subscribers fall back to the log. */
+    SUBSCRIBERS(Area.HEAP, 3),
+    /** Temporary queues with their messages. Never waits. */
+    TEMPORARY_QUEUES(Area.HEAP, 4),
     /** The objects of decoded Kafka requests. */
     KAFKA_DECODED(Area.HEAP, 8),
     /** Batches that other nodes have forwarded. Never waits for clients of this node. */
@@ -32,6 +40,8 @@ public enum Pool {
     KAFKA_RECEIVING(Area.DIRECT, 8),
     /** Complete Kafka requests and unsent responses. */
     KAFKA_IN_FLIGHT(Area.DIRECT, 16),
+    /** Frames of the optional protocols that their sockets have not taken yet. */
+    DOOR_UNSENT(Area.DIRECT, 8),
     /** Fetch responses that this node's followers have not written yet. Never waits for clients. */
     REPLICATION(Area.DIRECT, 6);
 

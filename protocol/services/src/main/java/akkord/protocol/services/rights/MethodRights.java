@@ -18,6 +18,7 @@ import akkord.protocol.grpc.v1.AbortTransactionRequest;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BeginTransactionRequest;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -26,19 +27,24 @@ import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.security.Rights;
 import akkord.protocol.services.rights.MethodRow.Audience;
 import java.util.Arrays;
 import java.util.Map;
@@ -65,6 +71,8 @@ public final class MethodRights {
             row("Query/Query")
                     .needsEach(READ, TOPIC, QueryRequest::getTopicsList, QueriedTopic::getName)
                     .counts(CONSUMER_BYTE_RATE),
+            // A statement reads through Query and Fetch, which check its caller's rights and count its bytes.
+            row("Sql/Execute").checks(RequestChecks::sql),
             row("Consumer/Consume")
                     .checks(RequestChecks::consume)
                     .shows(VisibleParts::consumed)
@@ -84,6 +92,8 @@ public final class MethodRights {
                     .mutates((DeleteTopicRequest in, PartitionCounts counts) -> counts.deleted(in.getName())),
             row("Topics/AlterConfig")
                     .needs(ALTER_CONFIGS, TOPIC, AlterTopicConfigRequest::getName)
+                    .checks((Rights rights, AlterTopicConfigRequest in) ->
+                            RequestChecks.deadLetterQueue(rights, in.getSetMap()))
                     .shows(VisibleParts::alteredTopic),
             row("Topics/AddPartitions")
                     .needs(ALTER, TOPIC, AddPartitionsRequest::getName)
@@ -100,6 +110,17 @@ public final class MethodRights {
                     .needs(READ, GROUP, SetGroupOffsetsRequest::getName)
                     .needsEach(READ, TOPIC, SetGroupOffsetsRequest::getOffsetsList, NewGroupOffset::getTopic),
             row("Groups/Delete").needs(DELETE, GROUP, DeleteGroupRequest::getName),
+            // work queues
+            row("QueueAdmin/Create").checks(QueueRights::create).mutates(QueueRights::createdPartitions),
+            row("QueueAdmin/List").shows(QueueRights::listed),
+            row("QueueAdmin/Measure").needsEach(DESCRIBE, TOPIC, MeasureQueuesRequest::getNamesList, QueueName::topic),
+            row("QueueAdmin/Describe").needs(DESCRIBE, TOPIC, queue(DescribeQueueRequest::getName)),
+            row("QueueAdmin/Browse")
+                    .needs(READ, TOPIC, queue(BrowseQueueRequest::getName))
+                    .counts(CONSUMER_BYTE_RATE),
+            row("QueueAdmin/Purge").needs(READ, TOPIC, queue(PurgeQueueRequest::getName)),
+            row("QueueAdmin/Delete").checks(QueueRights::delete).mutates(QueueRights::deletedPartitions),
+            row("Peers/TemporaryQueues").openTo(Audience.NODES),
             // transactions
             row("Transactions/Begin").needs(WRITE, TRANSACTIONAL_ID, BeginTransactionRequest::getTransactionalId),
             row("Transactions/CommitOffsets")
@@ -128,6 +149,8 @@ public final class MethodRights {
             row("Schemas/Delete").needs(DELETE, SUBJECT, DeleteSchemaRequest::getSubject),
             row("Schemas/GetSettings").checks(SchemaRights::getSettings),
             row("Schemas/UpdateSettings").checks(SchemaRights::updateSettings),
+            row("Payloads/Decode").restricts(PayloadRights::decode).shows(PayloadRights::decoded),
+            row("Payloads/Encode").restricts(PayloadRights::encode).shows(PayloadRights::encoded),
             row("Schemas/Export").needsOnCluster(ALTER),
             row("Schemas/ImportSchemas").needsOnCluster(ALTER),
             // the cluster
@@ -156,6 +179,9 @@ public final class MethodRights {
             row("Backups/ReadBatches").needsOnCluster(ALTER),
             row("Backups/RestoreGroup").needsOnCluster(ALTER),
             row("Backups/RestoreSettings").needsOnCluster(ALTER),
+            row("Backups/ListStoredTopics").needsOnCluster(ALTER),
+            row("Backups/CutStoredTopics").needsOnCluster(ALTER),
+            row("Backups/RestoreStoredPartition").needsOnCluster(ALTER),
             // metrics
             row("Monitor/Scrape").checks(MonitorRights::scrape),
             row("Monitor/MeasureNodes").needsOnCluster(DESCRIBE).shows(MonitorRights::nodes),
@@ -185,6 +211,10 @@ public final class MethodRights {
 
     private static MethodRow row(String method) {
         return MethodRow.of("akkord.v1." + method);
+    }
+
+    private static <Q> Function<Q, String> queue(Function<Q, String> name) {
+        return request -> QueueName.topic(name.apply(request));
     }
 
     private static <Q> Function<Q, String> idOf(Function<Q, akkord.protocol.grpc.v1.Transaction> transaction) {

@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -34,7 +35,10 @@ final class TopicGuards {
     private TopicGuards() {}
 
     static void create(Inspection inspection, Operation needed, CreateTopicsRequestData request) {
-        var denied = inspection.takeTopics(needed, request.topics(), CreatableTopic::name);
+        refuseCreation(inspection, inspection.takeTopics(needed, request.topics(), CreatableTopic::name));
+    }
+
+    private static void refuseCreation(Inspection inspection, List<Inspection.Denied<CreatableTopic>> denied) {
         inspection.amend(CreateTopicsResponseData.class, response -> {
             for (var topic : denied)
                 response.topics()
@@ -43,6 +47,16 @@ final class TopicGuards {
                                 .setErrorCode(topic.code())
                                 .setErrorMessage(topic.message()));
         });
+    }
+
+    /** A queue with a dead-letter queue needs the right to write there, even for a caller who may create every topic. */
+    static void deadLetterQueues(Inspection inspection, Operation needed, CreateTopicsRequestData request) {
+        refuseCreation(
+                inspection,
+                take(
+                        request.topics(),
+                        topic -> inspection.deadLetterQueueRefusal(
+                                needed, topic.configs(), CreatableTopicConfig::name, CreatableTopicConfig::value)));
     }
 
     /** Hides details that the caller may not see: a new topic's settings, and the topic that a name collides with. */

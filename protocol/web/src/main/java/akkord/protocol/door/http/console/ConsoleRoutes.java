@@ -22,9 +22,13 @@ import akkord.protocol.grpc.v1.AlterNodeConfigRequest;
 import akkord.protocol.grpc.v1.AlterQuotaRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.Balance;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.Cluster;
+import akkord.protocol.grpc.v1.CreateQueueRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DecodeRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DeleteQueueRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
@@ -32,9 +36,11 @@ import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeNodeConfigRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.DrainNodeRequest;
+import akkord.protocol.grpc.v1.EncodePayloadsRequest;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
@@ -44,6 +50,7 @@ import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.ListQueuesRequest;
 import akkord.protocol.grpc.v1.ListQuotasRequest;
 import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
 import akkord.protocol.grpc.v1.ListSubjectsRequest;
@@ -52,13 +59,17 @@ import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.MeasureGroupsRequest;
 import akkord.protocol.grpc.v1.MeasureNodesRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.PauseBalanceRequest;
+import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.RegisterSchemaRequest;
 import akkord.protocol.grpc.v1.RemoveAclsRequest;
 import akkord.protocol.grpc.v1.RemoveUserRequest;
@@ -68,6 +79,8 @@ import akkord.protocol.grpc.v1.ScrapeRequest;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.SetUserRequest;
+import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.Transactions;
@@ -133,10 +146,20 @@ public final class ConsoleRoutes {
                 unary(Producer.class, "Produce", ProduceRequest::getDefaultInstance, Producer::produce),
                 unary(Fetch.class, "Fetch", FetchRequest::getDefaultInstance, Fetch::fetch),
                 streaming(Query.class, "Query", QueryRequest::getDefaultInstance, Query::query),
+                unary(Payloads.class, "Decode", DecodeRecordsRequest::getDefaultInstance, Payloads::decode),
+                unary(Payloads.class, "Encode", EncodePayloadsRequest::getDefaultInstance, Payloads::encode),
+                streaming(Sql.class, "Execute", SqlRequest::getDefaultInstance, Sql::execute),
                 unary(Groups.class, "List", ListGroupsRequest::getDefaultInstance, Groups::list),
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
                 unary(Groups.class, "Delete", DeleteGroupRequest::getDefaultInstance, Groups::delete),
+                unary(QueueAdmin.class, "Create", CreateQueueRequest::getDefaultInstance, QueueAdmin::create),
+                unary(QueueAdmin.class, "List", ListQueuesRequest::getDefaultInstance, QueueAdmin::list),
+                unary(QueueAdmin.class, "Measure", MeasureQueuesRequest::getDefaultInstance, QueueAdmin::measure),
+                unary(QueueAdmin.class, "Describe", DescribeQueueRequest::getDefaultInstance, QueueAdmin::describe),
+                unary(QueueAdmin.class, "Browse", BrowseQueueRequest::getDefaultInstance, QueueAdmin::browse),
+                unary(QueueAdmin.class, "Purge", PurgeQueueRequest::getDefaultInstance, QueueAdmin::purge),
+                unary(QueueAdmin.class, "Delete", DeleteQueueRequest::getDefaultInstance, QueueAdmin::delete),
                 streaming(
                         Schemas.class, "ListSubjects", ListSubjectsRequest::getDefaultInstance, Schemas::listSubjects),
                 streaming(

@@ -7,6 +7,7 @@ import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.consumer.ConsumerMessages.Commit;
 import akkord.protocol.door.http.consumer.ConsumerMessages.Seek;
+import akkord.protocol.door.http.format.SchemaPayloads;
 import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionRecords;
@@ -349,6 +350,9 @@ final class ConsumerInstance {
         if (request.getPartitionsCount() == 0 || !share.mayRead()) return pause();
         return poll.topics()
                 .fetch(request)
+                .thenCompose(answers -> options.format().hasSchema()
+                        ? new SchemaPayloads(poll.topics().services()).decode(answers)
+                        : completedFuture(answers))
                 .handle((answers, failure) -> failure != null
                         ? take(poll, List.of(), List.of(HttpError.of(failure)))
                         : take(
