@@ -3,6 +3,7 @@ package akkord.actors.queue.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.Outcome;
@@ -117,6 +118,25 @@ class QueueCoreTest {
         worker.settle(2, Outcome.ACK);
         assertThat(worker.refusal).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         assertThat(counts().ready()).isEqualTo(4);
+    }
+
+    @Test
+    void aBackupGetsTheUnfinishedMessagesOfALongQueueInParts() {
+        start(QueueOptions.DURABLE);
+        arrive(2_500_000, 0, 0, NEVER);
+        Worker worker = new Worker("a");
+        worker.poll(3);
+        worker.settle(1, Outcome.ACK);
+
+        List<OffsetSet> parts = new ArrayList<>();
+        KeeperReply.Unfinished part = null;
+        while (part == null || !part.isLast()) {
+            part = (KeeperReply.Unfinished) ask(new KeeperRequest.ListUnfinished(part == null ? 0 : part.below()));
+            parts.add(OffsetSet.fromBytes(part.offsets()));
+        }
+        assertThat(part.below()).isEqualTo(2_500_000);
+        assertThat(parts).map(OffsetSet::size).containsExactly(1_048_575L, 1_048_576L, 402_848L);
+        assertThat(parts.get(0).next(1)).isEqualTo(2);
     }
 
     @Test
