@@ -4,9 +4,11 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Every topic setting that Kafka 4.x documents, and how settings become {@link TopicSettings}. */
@@ -58,12 +60,9 @@ public final class TopicConfigSchema {
         return key == null ? Optional.of(NAMES.sentence("topic setting", name)) : key.whyNot(value);
     }
 
-    /** Checks settings that constrain each other, and unsupported features. */
+    /** Checks settings that constrain each other. Those of tiering also depend on the node's: see {@link TieredTopics#validate}. */
     private static Optional<String> contradiction(Map<String, String> overrides) {
-        if ("true"
-                .equalsIgnoreCase(
-                        overrides.getOrDefault("remote.storage.enable", "").trim()))
-            return Optional.of("remote.storage.enable is true, expected false: there is no tiered storage here");
+
         String least = overrides.get("min.compaction.lag.ms");
         String most = overrides.get("max.compaction.lag.ms");
         if (least == null || most == null || Long.parseLong(least.trim()) <= Long.parseLong(most.trim()))
@@ -74,7 +73,9 @@ public final class TopicConfigSchema {
 
     private static Map<String, ConfigKey> table() {
         Map<String, ConfigKey> table = new LinkedHashMap<>();
-        TopicConfigKeys.ALL.forEach(key -> table.put(key.name(), key));
+        Stream.concat(TopicConfigKeys.ALL.stream(), SchemaValidation.configKeys().stream())
+                .sorted(Comparator.comparing(ConfigKey::name))
+                .forEach(key -> table.put(key.name(), key));
         return Collections.unmodifiableMap(table);
     }
 }

@@ -8,6 +8,8 @@ import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -129,6 +131,11 @@ public final class AkkordClient implements AutoCloseable {
         return new AnswerStream<>(channel.newCall(Methods.QUERY, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
+    /** Runs an SQL statement. */
+    public AnswerStream<SqlRequest, SqlResponse> sql(SqlRequest request) {
+        return new AnswerStream<>(channel.newCall(Methods.SQL, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
+    }
+
     /**
      * Reads as a member of a group.
      *
@@ -136,6 +143,11 @@ public final class AkkordClient implements AutoCloseable {
      */
     public AnswerStream<ConsumeRequest, ConsumeResponse> consume(JoinConsumers join) {
         return talk(Methods.CONSUME, ConsumeRequest.newBuilder().setJoin(join).build());
+    }
+
+    /** Opens a call with one request and a stream of responses. */
+    public <Q, R> AnswerStream<Q, R> stream(MethodDescriptor<Q, R> method, Q request) {
+        return new AnswerStream<>(channel.newCall(method, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
     /** Opens a bidirectional streaming call. */

@@ -15,6 +15,7 @@ import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metrics.Reporter;
+import akkord.protocol.partition.BatchValidator;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.quota.QuotaLedger;
@@ -57,6 +58,7 @@ final class KafkaPort {
                 node.listeners().bound(),
                 context.security().quotas(),
                 NodeMemory.of(node.system()),
+                context.batchValidator(node.system()),
                 node.quorum());
     }
 
@@ -99,6 +101,7 @@ final class KafkaPort {
             List<ListenerAddress> boundListeners,
             QuotaLedger quotas,
             MemoryBudget memory,
+            BatchValidator validator,
             Supplier<JournalQuorum> journal)
             implements KafkaDoorContext {
 

@@ -19,7 +19,9 @@ import akkord.protocol.queue.keeper.LogReport;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.queue.keeper.Sync;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -229,7 +231,8 @@ public final class QueueCore {
     }
 
     private void endConsumersOfEndedProcesses(long nowMillis) {
-        dispatcher.endIf(holder -> hasEnded.test(holder.process), policy(nowMillis));
+        Map<String, Boolean> ended = new HashMap<>();
+        dispatcher.endIf(holder -> ended.computeIfAbsent(holder.process, hasEnded::test), policy(nowMillis));
     }
 
     private long waitingCount() {

@@ -19,6 +19,7 @@ import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.Authorizer;
 import akkord.protocol.security.QuotaChange;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Asks the controller to change users, ACLs and quotas, and completes once this node's image shows the change, with one
@@ -84,6 +86,9 @@ public final class SecurityAdmin {
 
     public CompletionStage<List<SecurityResult>> createAcls(List<Acl> acls) {
         if (!authorizer.isEnabled()) return refused(acls, NO_AUTHORIZER);
+        Optional<Refusal> tooEarly =
+                refusalOf(acls.stream().map(acl -> acl.pattern().type()));
+        if (tooEarly.isPresent()) return refused(acls, tooEarly.get());
         // Denials go first, so that between two parts no caller has a right that it lacks both before and after.
         List<Acl> ordered = acls.stream()
                 .sorted(Comparator.comparing(Acl::permission).reversed())
@@ -97,7 +102,16 @@ public final class SecurityAdmin {
 
     public CompletionStage<List<SecurityResult>> deleteAcls(List<AclFilter> filters) {
         if (!authorizer.isEnabled()) return refused(filters, NO_AUTHORIZER);
+        Optional<Refusal> tooEarly = refusalOf(filters.stream().map(AclFilter::type));
+        if (tooEarly.isPresent()) return refused(filters, tooEarly.get());
         return inParts(filters, filter -> 3L * filter.toString().length(), DeleteAcls::new);
+    }
+
+    /** Older nodes cannot read the type SUBJECT. */
+    private Optional<Refusal> refusalOf(Stream<ResourceType> types) {
+        return types.anyMatch(type -> type == ResourceType.SUBJECT)
+                ? Feature.SCHEMA_REGISTRY.refusalAt(metadata.image().featureLevel())
+                : Optional.empty();
     }
 
     /** @throws RefusedException {@link #NO_AUTHORIZER} */

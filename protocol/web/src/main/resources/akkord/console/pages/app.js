@@ -15,7 +15,10 @@ import { Queue } from './queue.js';
 import { Queues } from './queues.js';
 import { Security } from './security.js';
 import { SignIn } from './sign-in.js';
+import { Sql } from './sql.js';
 import { Story } from './story.js';
+import { Subject } from './subject.js';
+import { Subjects } from './subjects.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
 import { Transaction, Transactions } from './transactions.js';
@@ -26,7 +29,9 @@ const SECTIONS = [
   { id: 'topics', title: 'Topics', All: Topics, One: Topic },
   { id: 'groups', title: 'Groups', All: Groups, One: Group },
   { id: 'queues', title: 'Queues', All: Queues, One: Queue },
+  { id: 'schemas', title: 'Schemas', All: Subjects, One: Subject },
   { id: 'story', title: 'Story', All: Story },
+  { id: 'sql', title: 'SQL', All: Sql },
   { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
   { id: 'balance', title: 'Balance', All: Balance },
   { id: 'security', title: 'Security', All: Security, One: Security, titleOf: () => 'Security' },

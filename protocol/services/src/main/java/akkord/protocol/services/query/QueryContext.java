@@ -5,8 +5,10 @@ import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.payload.PayloadContext;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The dependencies of queries.
@@ -20,5 +22,6 @@ public record QueryContext(
         MetadataCache metadata,
         Function<NodeImage, Query> peers,
         Function<Throwable, Failure> failure,
+        Supplier<PayloadContext> payloads,
         Executor readers,
         QuerySettings settings) {}

@@ -18,6 +18,8 @@ import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.GroupsHandlerFactory;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorHandlerFactory;
+import akkord.protocol.grpc.v1.Payloads;
+import akkord.protocol.grpc.v1.PayloadsHandlerFactory;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.PeersHandlerFactory;
 import akkord.protocol.grpc.v1.Producer;
@@ -28,8 +30,12 @@ import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.QueueAdminHandlerFactory;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.RelayHandlerFactory;
+import akkord.protocol.grpc.v1.Schemas;
+import akkord.protocol.grpc.v1.SchemasHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SecurityHandlerFactory;
+import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlHandlerFactory;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsHandlerFactory;
 import akkord.protocol.grpc.v1.Transactions;
@@ -44,8 +50,11 @@ final class GrpcServices {
             new ServiceRow<>(Producer.description, Producer.class, ProducerHandlerFactory::create),
             new ServiceRow<>(Fetch.description, Fetch.class, FetchHandlerFactory::create),
             new ServiceRow<>(Query.description, Query.class, QueryHandlerFactory::create),
+            new ServiceRow<>(Payloads.description, Payloads.class, PayloadsHandlerFactory::create),
+            new ServiceRow<>(Sql.description, Sql.class, SqlHandlerFactory::create),
             new ServiceRow<>(Topics.description, Topics.class, TopicsHandlerFactory::create),
             new ServiceRow<>(Monitor.description, Monitor.class, MonitorHandlerFactory::create),
+            new ServiceRow<>(Schemas.description, Schemas.class, SchemasHandlerFactory::create),
             new ServiceRow<>(Groups.description, Groups.class, GroupsHandlerFactory::create),
             new ServiceRow<>(QueueAdmin.description, QueueAdmin.class, QueueAdminHandlerFactory::create),
             new ServiceRow<>(Transactions.description, Transactions.class, TransactionsHandlerFactory::create),
