@@ -1,7 +1,5 @@
 package akkord.actors.queue.core;
 
-import java.util.HashMap;
-import java.util.Map;
 import akkord.actors.queue.core.QueueEvent.Arrived;
 import akkord.actors.queue.core.QueueEvent.Dropped;
 import akkord.actors.queue.core.QueueEvent.Forgotten;
@@ -21,7 +19,9 @@ import akkord.protocol.queue.keeper.LogReport;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.queue.keeper.Sync;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
