@@ -33,6 +33,7 @@ class LayeringTest {
         "akkord.protocol.services.fanout.core..",
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
+        "akkord.actors.schema.core..",
         "akkord.actors.share.core..",
         "akkord.actors.queue.core..",
         "akkord.protocol.queue.consumer..",
@@ -43,6 +44,7 @@ class LayeringTest {
         "akkord.persistence.log.producers..",
         "akkord.persistence.log.compaction..",
         "akkord.persistence.log.scrub..",
+        "akkord.persistence.tier.core..",
         "akkord.protocol.domain..",
         "akkord.protocol.producer..",
         "akkord.protocol.services.queue.temporary.core..",
@@ -127,6 +129,18 @@ class LayeringTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
+                .check(OURS);
+    }
+
+    /** A node never loads DuckDB: only the engine's process does. */
+    @Test
+    void onlyTheEngineUsesDuckDbAndNothingUsesTheEngine() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("akkord.protocol.engine..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.duckdb..", "akkord.protocol.engine..")
                 .check(OURS);
     }
 
@@ -275,12 +289,14 @@ class LayeringTest {
                 .check(OURS);
     }
 
-    /** {@code Subscribers} of the controller says why. This one watches what it has spawned. */
+    /** {@code Subscribers} of the controller says why. These two watch what they have spawned. */
     @Test
     void nobodyWatchesAnActorOfAnotherNode() {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("akkord.sharding.controller.ControllerHost")
+                .and()
+                .doNotHaveFullyQualifiedName("akkord.sharding.schema.RegistryHost")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "an actor watches another",

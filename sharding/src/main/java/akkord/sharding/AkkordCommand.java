@@ -8,9 +8,11 @@ import akkord.sharding.cli.group.GroupCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
 import akkord.sharding.cli.queue.QueueCommand;
+import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.security.AclCommand;
 import akkord.sharding.cli.security.QuotaCommand;
 import akkord.sharding.cli.security.UserCommand;
+import akkord.sharding.cli.sql.SqlCommand;
 import akkord.sharding.cli.topic.TopicCommand;
 import akkord.sharding.cli.transaction.TransactionCommand;
 import java.util.List;
@@ -40,9 +42,11 @@ public final class AkkordCommand implements Runnable {
             ProduceCommand.class,
             ConsumeCommand.class,
             QueryCommand.class,
+            SqlCommand.class,
             GroupCommand.class,
             QueueCommand.class,
             TransactionCommand.class,
+            SchemaCommand.class,
             ClusterCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

@@ -1,7 +1,9 @@
 package akkord.protocol.metadata;
 
 import akkord.protocol.config.RoutingSettings;
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.domain.TopicId;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param partitions by partition number
  * @param expansions the last additions of partitions, oldest first; an older Akkord stores and sends none
  * @param routingChanges the last changes of the routing settings, oldest first
+ * @param tierGeneration how often tiered storage was switched on after the topic's creation. Each generation has its own remote
+ *     segments, so that switching it off and on again brings back no deleted records
  */
 public record TopicImage(
         String name,
@@ -23,7 +27,8 @@ public record TopicImage(
         Map<String, String> config,
         List<PartitionImage> partitions,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Expansion> expansions,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RoutingChange> routingChanges) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RoutingChange> routingChanges,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tierGeneration) {
 
     private static final int EXPANSIONS_MAX = 32;
     private static final int ROUTING_CHANGES_MAX = 4;
@@ -47,7 +52,7 @@ public record TopicImage(
     /** A topic that has never gained partitions. */
     public TopicImage(
             String name, TopicId id, boolean internal, Map<String, String> config, List<PartitionImage> partitions) {
-        this(name, id, internal, config, partitions, List.of(), List.of());
+        this(name, id, internal, config, partitions, List.of(), List.of(), 0);
     }
 
     /** @param version of the first image that has the new settings */
@@ -58,7 +63,13 @@ public record TopicImage(
         if (history.size() > ROUTING_CHANGES_MAX + 1) history.remove(0);
         if (history.size() > ROUTING_CHANGES_MAX)
             history.set(0, new RoutingChange(history.get(0).version(), null));
-        return new TopicImage(name, id, internal, newConfig, partitions, expansions, history);
+        int generation = !isTiered() && TieredTopics.isEnabled(newConfig) ? tierGeneration + 1 : tierGeneration;
+        return new TopicImage(name, id, internal, newConfig, partitions, expansions, history, generation);
+    }
+
+    @JsonIgnore
+    public boolean isTiered() {
+        return TieredTopics.isEnabled(config);
     }
 
     /** With {@code more} after the partitions there are. @param version of the first image that has them */
@@ -68,11 +79,11 @@ public record TopicImage(
         List<Expansion> history = new ArrayList<>(expansions);
         history.add(new Expansion(version, partitions.size()));
         if (history.size() > EXPANSIONS_MAX) history.remove(0);
-        return new TopicImage(name, id, internal, config, all, history, routingChanges);
+        return new TopicImage(name, id, internal, config, all, history, routingChanges, tierGeneration);
     }
 
     public TopicImage withPartitions(List<PartitionImage> newPartitions) {
-        return new TopicImage(name, id, internal, config, newPartitions, expansions, routingChanges);
+        return new TopicImage(name, id, internal, config, newPartitions, expansions, routingChanges, tierGeneration);
     }
 
     /**

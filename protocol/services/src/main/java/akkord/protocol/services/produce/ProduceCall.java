@@ -3,6 +3,7 @@ package akkord.protocol.services.produce;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -26,6 +27,8 @@ import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.payload.PayloadContext;
+import akkord.protocol.services.payload.SchemaEnforcer;
 import akkord.protocol.services.topic.TopicCreation;
 import akkord.protocol.services.transaction.TransactionPosition;
 import akkord.protocol.services.transaction.TransactionsSettings;
@@ -65,6 +68,8 @@ public final class ProduceCall {
     private final MetadataCache metadata;
     private final ProducerIds ids;
     private final Routers routers;
+    private final Supplier<PayloadContext> payloads;
+    private final KeylessTurns turns = new KeylessTurns();
     private final SharedProducer shared = new SharedProducer(this::producer);
 
     public ProduceCall(ActorSystem<?> system, ProduceContext context) {
@@ -82,6 +87,7 @@ public final class ProduceCall {
         this.transactions = TransactionsSettings.from(system.settings().config().getConfig("akkord.grpc.transactions"));
         this.metadata = context.metadata();
         this.ids = context.ids();
+        this.payloads = context.payloads();
     }
 
     /** Fails with a {@link RefusedException} when every part of the request was refused. */
@@ -160,7 +166,9 @@ public final class ProduceCall {
             ProduceRequest request, WritingCall call, Appender appender) {
         try {
             Acks acks = check(request);
-            return topic(request).thenApply(topic -> append(topic, request, acks, call, appender));
+            return topic(request)
+                    .thenCompose(topic -> validated(topic, request))
+                    .thenApply(topic -> append(topic, request, acks, call, appender));
         } catch (RefusedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -176,6 +184,15 @@ public final class ProduceCall {
         if (metadata.image().version() >= version) return topic.get();
         return metadata.await(image -> image.version() >= version, IMAGE_WITHIN)
                 .thenComposeAsync(image -> topic.get(), answering);
+    }
+
+    /** Refuses the whole request before any record has a sequence number. A stream starts its next request only afterwards. */
+    private CompletionStage<TopicImage> validated(TopicImage topic, ProduceRequest request) {
+        SchemaValidation validation = SchemaValidation.of(topic.config());
+        if (validation == null) return CompletableFuture.completedFuture(topic);
+        return new SchemaEnforcer(payloads.get())
+                .require(topic.name(), validation, request.getRecordsList())
+                .thenApplyAsync(valid -> topic, answering);
     }
 
     private static Acks check(ProduceRequest request) {

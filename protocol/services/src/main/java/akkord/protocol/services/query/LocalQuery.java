@@ -21,6 +21,7 @@ import akkord.protocol.search.Conditions;
 import akkord.protocol.search.Hit;
 import akkord.protocol.search.PartitionSearch;
 import akkord.protocol.search.SearchStep;
+import akkord.protocol.services.payload.SearchDecoder;
 import akkord.protocol.time.SpareTime;
 import java.io.IOException;
 import java.util.Optional;
@@ -40,6 +41,7 @@ final class LocalQuery {
     private final TopicId topicId;
     private final QueryRequest request;
     private final Conditions conditions;
+    private final @Nullable SearchDecoder decoder;
     private volatile boolean isWanted = true;
     private @Nullable PartitionSearch search;
     private long left;
@@ -55,7 +57,11 @@ final class LocalQuery {
         this.partition = partition;
         this.topicId = topicId;
         this.request = request;
-        this.conditions = QueryConditions.of(request);
+        boolean decodes = request.getDecoded() && request.getContainsCount() > 0;
+        this.decoder = decodes ? new SearchDecoder(context.payloads().get()) : null;
+        this.conditions = decoder == null
+                ? QueryConditions.of(request)
+                : QueryConditions.of(request).alsoIn(decoder);
         this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
     }
 
@@ -79,16 +85,23 @@ final class LocalQuery {
     private CompletionStage<Optional<Pair<Boolean, QueryResponse>>> next(boolean isOver) {
         if (isOver) return CompletableFuture.completedFuture(Optional.empty());
         return CompletableFuture.supplyAsync(
-                () -> {
-                    LocalPartition local = context.leaders().partition(partition);
-                    QueryResponse answer =
-                            LogAnswer.of(local, () -> step(local)).orRefuse(partition);
+                        () -> {
+                            LocalPartition local = context.leaders().partition(partition);
+                            SearchStep step = new SearchStep(context.settings().answerBytes(), left);
+                            long until = System.nanoTime()
+                                    + context.settings().tellEvery().toNanos();
+                            return LogAnswer.whenReady(local, () -> step(local, step, until), context.readers());
+                        },
+                        context.readers())
+                .thenCompose(read -> read)
+                .thenApply(read -> {
+                    QueryResponse answer = read.orRefuse(partition);
                     return Optional.of(Pair.create(answer.getProgress(0).getEnd(), answer));
-                },
-                context.readers());
+                });
     }
 
-    private QueryResponse step(LocalPartition local) throws IOException {
+    /** Is called again with the same {@code step} when records that it needed have arrived from the object store. */
+    private QueryResponse step(LocalPartition local, SearchStep step, long untilNanos) throws IOException {
         PartitionView view = local.view();
         // the first step fixes where the query ends
         boolean unconfirmed = search == null && !local.lease().confirms(view);
@@ -100,13 +113,15 @@ final class LocalQuery {
             throw new RefusedException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
                     "it is not known yet what is committed of " + partition + "; retry");
+
         PartitionSearch known = search == null ? begin(log, view.logStartOffset(), readable) : search;
         search = known;
-        SearchStep step = new SearchStep(context.settings().answerBytes(), left);
-        long until = System.nanoTime() + context.settings().tellEvery().toNanos();
-        known.next(log, readable, step, new Turn(until)::shouldContinue);
+        boolean isStepOver = step.isFull() || (step.bytesRead() > 0 && System.nanoTime() - untilNanos >= 0);
+        if (decoder != null) decoder.beginStep();
+        if (!isStepOver) known.next(log, readable, step, new Turn(untilNanos)::shouldContinue);
+        QueryResponse answer = answer(log, known, step);
         left -= step.hits().size();
-        return answer(log, known, step);
+        return answer;
     }
 
     private PartitionSearch begin(LogReader log, long start, long readable) throws IOException {
@@ -156,7 +171,7 @@ final class LocalQuery {
                     .setTopic(partition.topic())
                     .setPartition(partition.partition())
                     .setRecord(record(hit)));
-        boolean isOver = now.isOver() || left == 0;
+        boolean isOver = now.isOver() || left == step.hits().size();
         QueryProgress.Builder progress = QueryProgress.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())

@@ -38,6 +38,7 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.queue.keeper.KeeperAccess;
+import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.services.access.DoorSecurity;
@@ -119,6 +120,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                 folders,
                 "9.9.9",
                 BalanceAccess.NONE,
+                SchemaRegistry.NONE,
                 secured,
                 Set::of);
     }
