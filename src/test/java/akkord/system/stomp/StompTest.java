@@ -12,6 +12,8 @@ import akkord.system.Ports;
 import akkord.system.RunningNode;
 import akkord.system.stomp.StompClient.Received;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -180,14 +182,14 @@ class StompTest {
     void aDurableSubscriptionHoldsAMessageLongerThanItsGroupsLock() throws Exception {
         try (Admin admin = Admin.create(kafka())) {
             AlterConfigOp lock = new AlterConfigOp(
-                    new ConfigEntry("share.record.lock.duration.ms", "3000"), AlterConfigOp.OpType.SET);
+                    new ConfigEntry("share.record.lock.duration.ms", "5000"), AlterConfigOp.OpType.SET);
             ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "subscription:s:/topic/held");
             admin.incrementalAlterConfigs(Map.of(group, List.of(lock))).all().get();
         }
         StompClient client = connect().subscribe("/topic/held", DURABLE).send("/topic/held", "slow");
         Received held = client.message();
 
-        Pause.of(Duration.ofMillis(3500));
+        Pause.of(Duration.ofMillis(5500));
 
         assertThat(client.ack(held).send("/topic/held", "next").bodies(1)).containsExactly("next");
     }
@@ -475,6 +477,45 @@ class StompTest {
     }
 
     @Test
+    void webSocketsThatDoNotReadWaitForTheBudgetInsteadOfFillingTheHeap() throws IOException {
+        String large = "x".repeat(900_000);
+        for (int count = 0; count < 150; count++) subscribeAndNeverRead("/topic/large-frames");
+        StompClient reader = connect().subscribe("/topic/large-frames");
+
+        for (int count = 0; count < 8; count++) reader.send("/topic/large-frames", large);
+
+        assertThat(reader.bodies(8)).containsOnly(large);
+        Eventually.holds(
+                "deliveries wait, or have waited",
+                WITHIN,
+                () -> metrics("akkord_memory_(waiting_requests|evictions_total).*http_records.* [1-9].*") > 0);
+    }
+
+    /** The JDK's WebSocket has no way to shrink its receive buffer. */
+    private void subscribeAndNeverRead(String destination) throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(4096);
+        socket.connect(new InetSocketAddress(uri().getHost(), uri().getPort()));
+        StompClient client = new StompClient(socket);
+        clients.add(client);
+        client.write("GET /stomp HTTP/1.1\r\nHost: 127.0.0.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n");
+        skipUntil(client, "\r\n\r\n");
+        String frames =
+                frame("CONNECT", "") + frame("SUBSCRIBE", "", "destination:" + destination, "receipt:subscribed");
+        byte[] maskedWithZeros = {(byte) 0x81, (byte) (0x80 | frames.length()), 0, 0, 0, 0};
+        skipUntil(client.write(maskedWithZeros).write(frames), "subscribed");
+    }
+
+    private static void skipUntil(StompClient client, String end) throws IOException {
+        for (StringBuilder read = new StringBuilder(); read.indexOf(end) < 0; ) {
+            int next = client.readByte();
+            assertThat(next).as("after %s", read).isNotNegative();
+            read.append((char) next);
+        }
+    }
+
+    @Test
     void aPageOfAnotherSiteGetsNoWebSocket() {
         assertThatThrownBy(() ->
                         StompSocket.open(HTTP.newWebSocketBuilder().header("Origin", "http://other.example"), uri()))
@@ -586,17 +627,19 @@ class StompTest {
                 .write("SEND\ncontent-length:900000\n\nunfinished")
                 .close();
 
-        URI metrics = URI.create("http://" + node.server() + "/metrics");
+        String pools = "akkord_memory_held_bytes.*\"(door_\\w+|receiving|http_records)\".*";
         Eventually.holds(
-                "the door holds nothing",
-                WITHIN,
-                () -> HTTP.send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofLines())
-                                .body()
-                                .filter(
-                                        line -> line.matches(
-                                                "(akkord_stomp_connections|akkord_memory_held_bytes.*\"(door_\\w+|receiving)\".*) 0(\\.0)?"))
-                                .count()
-                        == 4);
+                "the door holds nothing", WITHIN, () -> metrics("(akkord_stomp_connections|" + pools + ") 0") == 5);
+    }
+
+    /** How many lines of the node's metrics match. */
+    private static long metrics(String pattern) throws Exception {
+        HttpRequest scrape = HttpRequest.newBuilder(URI.create("http://" + node.server() + "/metrics"))
+                .build();
+        return HTTP.send(scrape, HttpResponse.BodyHandlers.ofLines())
+                .body()
+                .filter(line -> line.matches(pattern))
+                .count();
     }
 
     private void assertOnlyLaterMessagesAreIn(String queue) {

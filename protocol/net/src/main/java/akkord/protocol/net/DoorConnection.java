@@ -2,10 +2,13 @@ package akkord.protocol.net;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.websocket.WebSocketPeer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
@@ -18,6 +21,7 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,6 +39,9 @@ public final class DoorConnection {
     private static final Logger LOG = LoggerFactory.getLogger(DoorConnection.class);
     private static final String STALLED =
             "it has stalled while other clients wait for memory (akkord.memory.stalled-after)";
+
+    /** Reserved for a delivery of unknown size while the budget is short. */
+    private static final long TURN_BYTES = 1 << 20;
 
     private final Channel channel;
     private final DoorPort port;
@@ -73,8 +80,37 @@ public final class DoorConnection {
 
     void start(Runnable leavePendingLogins) {
         onLoggedIn = leavePendingLogins;
-        channel.pipeline().addFirst(new UnsentBytes(port.memory(), () -> abort(STALLED), this::abort));
+        channel.pipeline().addFirst(new UnsentBytes(port.memory(), unsentPool(), () -> abort(STALLED), this::abort));
         channel.pipeline().addLast(new Input());
+    }
+
+    /** A WebSocket's frames are on the heap, as the HTTP port needs them. */
+    private Pool unsentPool() {
+        return webSocket == null ? Pool.DOOR_UNSENT : Pool.HTTP_RECORDS;
+    }
+
+    /**
+     * Runs {@code deliver} now, or once the budget for unsent frames has room, unless the channel closes first. It writes while the
+     * channel is writable, and flushes. A door that delivers without this may have its client disconnected because other clients have
+     * filled the budget. One call at a time.
+     */
+    public void deliverWithinBudget(Runnable deliver) {
+        if (port.memory().available(unsentPool()) > 0) {
+            deliver.run();
+            return;
+        }
+        MemoryAccount turn = port.memory().open(unsentPool());
+        ChannelFutureListener cancel = closed -> turn.close();
+        CompletableFuture<Long> granted = turn.reserve(TURN_BYTES);
+        channel.closeFuture().addListener(cancel);
+        granted.thenRunAsync(
+                () -> {
+                    channel.closeFuture().removeListener(cancel);
+                    try (turn) {
+                        deliver.run();
+                    }
+                },
+                executor());
     }
 
     public Channel channel() {
@@ -181,7 +217,8 @@ public final class DoorConnection {
 
     /** Closes at once, and logs why. */
     public void abort(String why) {
-        LOG.info("closing the {} connection of {}: {}", port.protocol(), remote, why);
+        if (webSocket != null) webSocket.abort().accept(why);
+        else LOG.info("closing the {} connection of {}: {}", port.protocol(), remote, why);
         channel.close();
     }
 

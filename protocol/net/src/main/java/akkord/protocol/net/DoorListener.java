@@ -116,6 +116,7 @@ public final class DoorListener {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -178,7 +179,7 @@ public final class DoorListener {
         if (isUnbound) refuse(connection, "the node is stopping");
         else if (!account.tryReserve(heapBytes)) refuse(connection, MemoryAccount.EXHAUSTED);
         else {
-            channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(unsent);
+            channel.config().setWriteBufferWaterMark(unsent);
             connection.start(pendingLogins.enter(channel, address, loginBounds));
             onConnection.accept(connection);
         }

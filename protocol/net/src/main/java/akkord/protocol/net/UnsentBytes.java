@@ -26,8 +26,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
     private long writtenSinceCount;
     private boolean isPollScheduled;
 
-    UnsentBytes(MemoryBudget budget, Runnable onEvicted, Consumer<String> abort) {
-        this.account = budget.open(Pool.DOOR_UNSENT, onEvicted);
+    UnsentBytes(MemoryBudget budget, Pool pool, Runnable onEvicted, Consumer<String> abort) {
+        this.account = budget.open(pool, onEvicted);
         this.abort = abort;
     }
 

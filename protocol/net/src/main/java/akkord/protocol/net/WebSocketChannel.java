@@ -3,8 +3,10 @@ package akkord.protocol.net;
 import akkord.protocol.websocket.WebSocketPeer;
 import akkord.protocol.websocket.WebSocketSession;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelMetadata;
@@ -30,12 +32,13 @@ import org.jspecify.annotations.Nullable;
 final class WebSocketChannel extends AbstractChannel {
 
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
+    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
     private static final SocketAddress LOCAL = InetSocketAddress.createUnresolved("websocket", 0);
 
     /** The HTTP port gets no further message in one batch after this many bytes. */
     private static final int BATCH_BYTES = 16 << 10;
 
-    private final ChannelConfig config = new DefaultChannelConfig(this);
+    private final ChannelConfig config = new DefaultChannelConfig(this).setAllocator(HEAP);
     private final WebSocketPeer peer;
     private final EventLoop loop;
     private final Duration closeTimeout;
@@ -128,12 +131,17 @@ final class WebSocketChannel extends AbstractChannel {
         buffer.forEachFlushedMessage(message -> {
             ByteBuf bytes = (ByteBuf) message;
             sending++;
-            if (bytes.isReadable()) messages.add(ByteBufUtil.getBytes(bytes));
+            if (bytes.isReadable()) messages.add(array(bytes));
             batchBytes[0] += bytes.readableBytes();
             return batchBytes[0] < BATCH_BYTES;
         });
         sender = null;
         waiting.complete(messages);
+    }
+
+    /** The array of a pooled buffer is reused after the write, so only that of this channel's allocator is shared. */
+    private static byte[] array(ByteBuf bytes) {
+        return ByteBufUtil.getBytes(bytes, bytes.readerIndex(), bytes.readableBytes(), !HEAP.equals(bytes.alloc()));
     }
 
     @Override

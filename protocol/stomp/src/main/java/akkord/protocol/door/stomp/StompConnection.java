@@ -10,6 +10,7 @@ import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.frame.Version;
 import akkord.protocol.door.stomp.subscription.SessionMemory;
 import akkord.protocol.door.stomp.subscription.SubscriptionContext;
+import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.services.access.LoginRequest;
@@ -153,10 +154,14 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     /** While the connection waits, the reservation of its last large frame stays, since that frame may not be counted elsewhere yet. */
     private void controlInput(boolean needsInput) {
         if (needsInput) connection.expectFrame(decoder.expectedBytes());
-        long parked = needsInput ? 0 : decoder.bufferedBytes();
-        memory.add(parked - parkedBytes);
-        parkedBytes = parked;
         connection.setPaused(this, !needsInput);
+        long parked = connection.isPaused() ? decoder.bufferedBytes() : 0;
+        if (parked <= parkedBytes) memory.release(parkedBytes - parked);
+        else if (!memory.tryReserve(parked - parkedBytes)) {
+            onFailure(null, MemoryAccount.refusal());
+            return;
+        }
+        parkedBytes = parked;
     }
 
     /** False if the next frame is incomplete. */

@@ -1,15 +1,12 @@
 package akkord.protocol.door.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.ws.BinaryMessage;
 import akka.http.javadsl.model.ws.Message;
-import akka.http.javadsl.model.ws.TextMessage;
 import akka.http.javadsl.model.ws.WebSocketUpgrade;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
@@ -21,7 +18,6 @@ import akkord.protocol.websocket.WebSocketEndpoint;
 import akkord.protocol.websocket.WebSocketEndpoint.MessageType;
 import akkord.protocol.websocket.WebSocketPeer;
 import akkord.protocol.websocket.WebSocketSession;
-import com.google.common.base.Utf8;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 
@@ -71,11 +67,10 @@ public final class WebSocketRoutes {
                 .flatMapConcat(WebSocketRoutes::bytes)
                 .mapAsync(1, bytes -> session.receive(bytes.toArray()).thenApply(wanted -> NotUsed.notUsed()))
                 .to(Sink.onComplete(ended -> session.close()));
-        Source<Message, ?> toClient = Source.repeat(session)
-                .mapAsync(1, WebSocketSession::nextMessages)
+        Source<Message, ?> toClient = Source.repeat(new OutgoingMessages(session, type))
+                .mapAsync(1, OutgoingMessages::next)
                 .takeWhile(batch -> !batch.isEmpty())
                 .mapConcat(batch -> batch)
-                .map(bytes -> message(bytes, type))
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> session.close()));
         return Flow.fromSinkAndSource(fromClient, toClient);
     }
@@ -90,11 +85,5 @@ public final class WebSocketRoutes {
                 ? message.asTextMessage().getStreamedText().map(ByteString::fromString)
                 : message.asBinaryMessage().getStreamedData();
         return parts.mapMaterializedValue(ignored -> NotUsed.notUsed());
-    }
-
-    private static Message message(byte[] bytes, MessageType type) {
-        return type == MessageType.TEXT_IF_VALID && Utf8.isWellFormed(bytes)
-                ? TextMessage.create(new String(bytes, UTF_8))
-                : BinaryMessage.create(ByteString.fromArrayUnsafe(bytes));
     }
 }

@@ -22,10 +22,15 @@ public final class SessionMemory {
 
     /** @throws RuntimeException a retriable refusal, if the budget has no room */
     public void reserve(long bytes) {
+        if (!tryReserve(bytes)) throw MemoryAccount.refusal();
+    }
+
+    public boolean tryReserve(long bytes) {
         long more = steps(heldBytes + bytes) - countedBytes;
-        if (more > 0 && !account.tryReserve(more)) throw MemoryAccount.refusal();
+        if (more > 0 && !account.tryReserve(more)) return false;
         heldBytes += bytes;
         countedBytes += Math.max(0, more);
+        return true;
     }
 
     /** Counts memory that exists already. */

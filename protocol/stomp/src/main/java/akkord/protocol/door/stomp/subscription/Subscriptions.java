@@ -213,14 +213,14 @@ public final class Subscriptions {
 
     private void wake(OpenSubscription subscription) {
         mayHaveMessages.add(subscription);
-        deliverSoon();
+        if (context.connection().channel().isWritable()) deliverSoon();
     }
 
     /** Call it when the socket is writable again. */
     public void deliverSoon() {
         if (isDeliveryScheduled || mayHaveMessages.isEmpty()) return;
         isDeliveryScheduled = true;
-        eventLoop.execute(this::deliver);
+        eventLoop.execute(() -> context.connection().deliverWithinBudget(this::deliver));
     }
 
     /** Fills the outbound buffer once, and then lets the event loop serve other connections. */
