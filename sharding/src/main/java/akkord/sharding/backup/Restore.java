@@ -1,5 +1,6 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BackupContents;
@@ -128,13 +129,7 @@ public final class Restore {
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
-                // a queue is filled as a plain topic, so that its messages keep their timestamps
-                node.call(
-                        Methods.CREATE_TOPIC,
-                        creation(topic)
-                                .removeConfig(QueueConfig.KEY)
-                                .putAllConfig(WHILE_FILLED)
-                                .build());
+                node.call(Methods.CREATE_TOPIC, whileFilled(topic));
                 created.add(topic.getName());
             }
             fill(listener);
@@ -169,6 +164,15 @@ public final class Restore {
                 RestoreSettingsRequest.newBuilder()
                         .putAllConfig(contents.getConfigMap())
                         .build());
+    }
+
+    /** Without schema validation, which records from before it was set may fail. */
+    private static CreateTopicRequest whileFilled(BackupTopic topic) {
+        CreateTopicRequest.Builder creation = creation(topic).putAllConfig(WHILE_FILLED);
+        SchemaValidation.SETTINGS.forEach(creation::removeConfig);
+        // a queue is filled as a plain topic, so that its messages keep their timestamps
+        creation.removeConfig(QueueConfig.KEY);
+        return creation.build();
     }
 
     private static CreateTopicRequest.Builder creation(BackupTopic topic) {
@@ -229,7 +233,7 @@ public final class Restore {
         Retries.of(() -> node.call(Methods.ALTER_CONFIG, own));
     }
 
-    private static String named(Collection<String> topics) {
+    static String named(Collection<String> topics) {
         String some = topics.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
         return topics.size() > NAMED_MAX ? some + " and " + (topics.size() - NAMED_MAX) + " more" : some;
     }

@@ -16,12 +16,15 @@ import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.Security;
+import akkord.protocol.grpc.v1.Sql;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
@@ -64,6 +67,7 @@ import akkord.protocol.services.group.GroupsService;
 import akkord.protocol.services.monitor.MonitorContext;
 import akkord.protocol.services.monitor.MonitorService;
 import akkord.protocol.services.monitor.MonitorSettings;
+import akkord.protocol.services.payload.PayloadsService;
 import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;
@@ -80,6 +84,8 @@ import akkord.protocol.services.queue.durable.DurableSettings;
 import akkord.protocol.services.queue.guard.GuardedQueues;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import akkord.protocol.services.queue.temporary.TemporaryQueues;
+import akkord.protocol.services.registry.RegistryContext;
+import akkord.protocol.services.registry.SchemasService;
 import akkord.protocol.services.relay.LeaderReads;
 import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
@@ -148,12 +154,16 @@ public final class NodeServices {
         Supplier<Queues> allQueues =
                 Suppliers.memoize(() -> temporaryQueues.get().open());
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
+        LazySql sql = new LazySql(system, context);
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
+                new Service<>(Payloads.name, Payloads.class, new PayloadsService(context.payloads(system))),
                 new Service<>(Query.name, Query.class, query),
+                Service.perCaller(Sql.name, Sql.class, sql::of),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
+                new Service<>(Schemas.name, Schemas.class, schemas(system, context)),
                 new Service<>(Groups.name, Groups.class, groups),
                 new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(allQueues)),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
@@ -314,6 +324,13 @@ public final class NodeServices {
                 new NodeConfigCalls(context.forCluster(), context.settings().file(), peers::of));
     }
 
+    private static Schemas schemas(ActorSystem<?> system, DoorContext context) {
+        return new SchemasService(RegistryContext.of(
+                context.schemas(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.schema-registry-dispatcher")),
+                system.settings().config()));
+    }
+
     private static Backups backups(ActorSystem<?> system, DoorContext context) {
         TopicConfigs configs = new TopicConfigs(context.settings());
         return new BackupsService(
@@ -436,6 +453,7 @@ public final class NodeServices {
                 context.metadata(),
                 leaders::query,
                 RemoteFetch::failure,
+                context.payloads(system),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),
                 QuerySettings.from(system.settings().config().getConfig("akkord.grpc"))));
     }
@@ -449,6 +467,7 @@ public final class NodeServices {
                 new TopicConfigs(context.settings()),
                 new ProducerIds(context.nodeId(), context.controller()),
                 context.peers(system),
+                context.payloads(system),
                 settings.produce());
     }
 }

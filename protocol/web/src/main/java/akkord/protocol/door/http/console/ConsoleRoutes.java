@@ -26,9 +26,11 @@ import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.CreateQueueRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DecodeRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteQueueRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
@@ -38,15 +40,20 @@ import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.DrainNodeRequest;
+import akkord.protocol.grpc.v1.EncodePayloadsRequest;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
+import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
+import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.ListQueuesRequest;
 import akkord.protocol.grpc.v1.ListQuotasRequest;
+import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
+import akkord.protocol.grpc.v1.ListSubjectsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
@@ -56,24 +63,30 @@ import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.PauseBalanceRequest;
+import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueueAdmin;
+import akkord.protocol.grpc.v1.RegisterSchemaRequest;
 import akkord.protocol.grpc.v1.RemoveAclsRequest;
 import akkord.protocol.grpc.v1.RemoveUserRequest;
 import akkord.protocol.grpc.v1.ResumeBalanceRequest;
+import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.ScrapeRequest;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.SetUserRequest;
+import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.UndrainNodeRequest;
 import akkord.protocol.grpc.v1.UnpinTopicRequest;
+import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,6 +146,9 @@ public final class ConsoleRoutes {
                 unary(Producer.class, "Produce", ProduceRequest::getDefaultInstance, Producer::produce),
                 unary(Fetch.class, "Fetch", FetchRequest::getDefaultInstance, Fetch::fetch),
                 streaming(Query.class, "Query", QueryRequest::getDefaultInstance, Query::query),
+                unary(Payloads.class, "Decode", DecodeRecordsRequest::getDefaultInstance, Payloads::decode),
+                unary(Payloads.class, "Encode", EncodePayloadsRequest::getDefaultInstance, Payloads::encode),
+                streaming(Sql.class, "Execute", SqlRequest::getDefaultInstance, Sql::execute),
                 unary(Groups.class, "List", ListGroupsRequest::getDefaultInstance, Groups::list),
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
@@ -144,6 +160,22 @@ public final class ConsoleRoutes {
                 unary(QueueAdmin.class, "Browse", BrowseQueueRequest::getDefaultInstance, QueueAdmin::browse),
                 unary(QueueAdmin.class, "Purge", PurgeQueueRequest::getDefaultInstance, QueueAdmin::purge),
                 unary(QueueAdmin.class, "Delete", DeleteQueueRequest::getDefaultInstance, QueueAdmin::delete),
+                streaming(
+                        Schemas.class, "ListSubjects", ListSubjectsRequest::getDefaultInstance, Schemas::listSubjects),
+                streaming(
+                        Schemas.class,
+                        "ListVersions",
+                        ListSchemaVersionsRequest::getDefaultInstance,
+                        Schemas::listVersions),
+                unary(Schemas.class, "GetVersion", GetSchemaVersionRequest::getDefaultInstance, Schemas::getVersion),
+                unary(Schemas.class, "Register", RegisterSchemaRequest::getDefaultInstance, Schemas::register),
+                unary(Schemas.class, "Delete", DeleteSchemaRequest::getDefaultInstance, Schemas::delete),
+                unary(Schemas.class, "GetSettings", GetSchemaSettingsRequest::getDefaultInstance, Schemas::getSettings),
+                unary(
+                        Schemas.class,
+                        "UpdateSettings",
+                        UpdateSchemaSettingsRequest::getDefaultInstance,
+                        Schemas::updateSettings),
                 unary(Transactions.class, "List", ListTransactionsRequest::getDefaultInstance, Transactions::list),
                 unary(
                         Transactions.class,
