@@ -102,7 +102,16 @@ class TieredStorageTest {
     @Test
     void everyReaderSeesOneLogAlsoAfterAKill() throws Exception {
         TieredTopic topic = topic("history").write(0, 450).awaitRemoteBelow(380);
-        node.kill9().restart();
+        TieredTopic wiped = topic("wiped").write(0, 250).awaitRemoteBelow(180);
+        int uploaded = (int) wiped.offset(OffsetSpec.earliestPendingUpload());
+        node.kill9();
+        Files.move(node.partitionFolder("wiped", 0), folder.resolve("lost-log"));
+        Files.deleteIfExists(node.data().resolve("log/recovery-points"));
+        node.restart();
+
+        assertThat(wiped.write(uploaded, uploaded + 5).keys(0))
+                .as("a log that was lost continues after the store's records")
+                .isEqualTo(numbers(0, uploaded + 5));
 
         assertThat(topic.keys(0)).isEqualTo(numbers(0, 450));
         assertThat(topic.offset(OffsetSpec.earliest())).isZero();

@@ -3,6 +3,7 @@ package akkord.actors.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.actors.partition.replication.ControllerChannel;
+import akkord.actors.tier.NodeTiers;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;
@@ -38,8 +39,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Nodes in one JVM around one partition, and a controller that decides what the test tells it to. There may be more
@@ -59,6 +62,7 @@ final class HandHeldCluster implements AutoCloseable {
     private PartitionImage decided = new PartitionImage(PartitionImage.NO_LEADER, 0, 0, List.of(), List.of());
     private Map<String, String> topicConfig = Map.of();
     private Map<Integer, Map<String, String>> nodeConfig = Map.of();
+    private @Nullable Function<ReplicaNode, NodeTiers> tiers;
     private long version;
     private long epochs;
     private int refusedJoins;
@@ -81,6 +85,16 @@ final class HandHeldCluster implements AutoCloseable {
 
     List<TopicPartition> partitions() {
         return partitions;
+    }
+
+    /** Gives the nodes that start from now on tiered storage, and the replicas their topic's settings. */
+    synchronized void useTiers(Function<ReplicaNode, NodeTiers> ofNode) {
+        tiers = ofNode;
+    }
+
+    @Nullable
+    NodeTiers tiers(ReplicaNode node) {
+        return tiers == null ? null : tiers.apply(node);
     }
 
     BrokerSettings settings() {
@@ -180,7 +194,9 @@ final class HandHeldCluster implements AutoCloseable {
         node.fetchers.imageChanged();
         if (decided.replicas().contains(node.id) && !played.contains(node.id))
             for (TopicPartition partition : partitions)
-                node.replica(partition).tell(new PartitionCommand.Assign(partition, topic, decided, Map.of()));
+                node.replica(partition)
+                        .tell(new PartitionCommand.Assign(
+                                partition, topic, decided, tiers == null ? Map.of() : topicConfig));
     }
 
     /**

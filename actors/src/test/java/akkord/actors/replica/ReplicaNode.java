@@ -13,6 +13,8 @@ import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.replication.LostRecords;
 import akkord.actors.partition.replication.Replication;
 import akkord.actors.partition.storage.SegmentLogs;
+import akkord.actors.tier.NodeTiers;
+import akkord.actors.tier.Tiers;
 import akkord.persistence.log.LogBounds;
 import akkord.persistence.log.LogEnvironment;
 import akkord.persistence.log.PageCache;
@@ -44,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** One node's replicas, with real files, its Kafka port and its fetchers; what the controller says comes from the test. */
 final class ReplicaNode implements AutoCloseable, ControllerAccess, ClusterEvents {
@@ -61,6 +64,7 @@ final class ReplicaNode implements AutoCloseable, ControllerAccess, ClusterEvent
     private final LogEnvironment logs;
     private final PartitionContext context;
     private final KafkaDoor door;
+    private final @Nullable NodeTiers tiers;
     private final Map<TopicPartition, ActorRef<PartitionCommand>> replicas = new ConcurrentHashMap<>();
 
     ReplicaNode(HandHeldCluster cluster, int id, long epoch, Path data) throws Exception {
@@ -76,6 +80,7 @@ final class ReplicaNode implements AutoCloseable, ControllerAccess, ClusterEvent
                 Clock.systemUTC(),
                 PageCache.KEPT);
         fetchers = new KafkaReplicaFetchers(ReplicaFetchSettings.of(config, cluster.settings()), id, image);
+        tiers = cluster.tiers(this);
         context = new PartitionContext(
                 id,
                 new SegmentLogs(logs),
@@ -86,7 +91,8 @@ final class ReplicaNode implements AutoCloseable, ControllerAccess, ClusterEvent
                 Clock.systemUTC(),
                 new Replication(fetchers, cluster.controller(id)),
                 LostRecords.UNHEARD,
-                () -> TransactionAccess.NONE);
+                () -> TransactionAccess.NONE,
+                tiers == null ? Tiers.NONE : tiers);
         door = new TestDoor(id, registry, image, this, null, null, cluster.settings(), LogFolders.only(data))
                 .open(config);
     }
@@ -138,6 +144,7 @@ final class ReplicaNode implements AutoCloseable, ControllerAccess, ClusterEvent
     public void close() throws Exception {
         closeDoor();
         fetchers.close().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        if (tiers != null) tiers.close();
         kit.shutdownTestKit();
         logs.close();
     }

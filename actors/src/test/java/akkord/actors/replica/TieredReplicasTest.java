@@ -1,0 +1,207 @@
+package akkord.actors.replica;
+
+import static akkord.actors.replica.HandHeldCluster.PARTITION;
+import static akkord.actors.replica.ReplicaNode.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.persistence.testkit.PersistenceTestKitPlugin;
+import akka.persistence.testkit.PersistenceTestKitSnapshotPlugin;
+import akkord.actors.partition.core.TestBatch;
+import akkord.actors.tier.CatalogCommand;
+import akkord.actors.tier.CatalogKeeper;
+import akkord.actors.tier.Catalogs;
+import akkord.actors.tier.NodeTiers;
+import akkord.actors.tier.TierContext;
+import akkord.persistence.store.FolderStore;
+import akkord.persistence.tier.TierSettings;
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.config.LiveSettings;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.partition.Acks;
+import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.LogAnswer;
+import akkord.protocol.partition.LogFolders;
+import akkord.protocol.partition.LogSlice;
+import akkord.protocol.partition.PartitionCommand.DeleteRecords;
+import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
+import akkord.protocol.partition.PartitionView;
+import akkord.protocol.time.SteadyTime;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two real replicas of a tiered partition in unclean elections, and with a journal that is away. Each batch has its own segment. */
+class TieredReplicasTest {
+
+    private static final List<Integer> BOTH = List.of(1, 2);
+
+    @TempDir
+    Path folder;
+
+    private final Config config = ConfigFactory.parseString(
+                    "akkord.store { check-interval = 20 ms, retry-interval = 20 ms, producers-timeout = 1 s }")
+            .withFallback(ConfigFactory.load());
+    private final ActorTestKit journal = ActorTestKit.create(
+            "journal",
+            PersistenceTestKitPlugin.config()
+                    .withFallback(PersistenceTestKitSnapshotPlugin.config())
+                    .withFallback(config));
+    private final ActorRef<CatalogCommand> keeper = journal.spawn(CatalogKeeper.create("only", self -> {}));
+    private volatile boolean journalIsAway;
+    private HandHeldCluster cluster;
+
+    /** Node 2 has offsets 0 and 1, and is down. Node 1 has written up to 5, and all but its last record are only in the store. */
+    @BeforeEach
+    void start() throws Exception {
+        FolderStore store = new FolderStore(Files.createDirectory(folder.resolve("store")), "");
+        Catalogs catalogs = (id, command) -> journalIsAway
+                ? CompletableFuture.failedFuture(new TimeoutException())
+                : AskPattern.ask(keeper, command::apply, PATIENCE, journal.scheduler());
+        cluster = new HandHeldCluster(folder, Map.of("replica.fetch.backoff.ms", "20"));
+        cluster.useTiers(node -> new NodeTiers(new TierContext(
+                node.id,
+                store,
+                TierSettings.from(config),
+                node.data.resolve("cache"),
+                new LiveSettings(node.id, cluster.settings()),
+                node.image,
+                node,
+                catalogs,
+                LogFolders.only(node.data),
+                node,
+                Clock.systemUTC())));
+        configure("true");
+        cluster.start(1);
+        cluster.start(2);
+        lead(1, BOTH);
+        append(1, 2);
+        cluster.stop(2);
+        lead(1, List.of(1));
+        configure("false");
+        append(1, 4);
+        cluster.awaitView(1, view -> view.localStartOffset() == 5);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+        journal.shutdownTestKit();
+    }
+
+    private void configure(String copyDisable) {
+        cluster.configure(
+                Map.of(
+                        "remote.storage.enable",
+                        "true",
+                        "segment.index.bytes",
+                        "4",
+                        "local.retention.bytes",
+                        "0",
+                        "retention.ms",
+                        "-1",
+                        "remote.log.copy.disable",
+                        copyDisable),
+                Map.of());
+    }
+
+    private void lead(int node, List<Integer> inSync) {
+        cluster.lead(node, inSync, BOTH);
+        int epoch = cluster.decided().leaderEpoch();
+        cluster.awaitView(
+                node,
+                view -> view.role() == PartitionView.Role.LEADER
+                        && view.leaderEpoch() == epoch
+                        && (journalIsAway || view.log().tiers().isLoaded()));
+    }
+
+    private void append(int node, int count) throws Exception {
+        for (int i = 0; i < count; i++)
+            assertThat(cluster.append(node, TestBatch.of("record").build(), Acks.ALL)
+                            .get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isInstanceOf(AppendResult.Appended.class);
+    }
+
+    /** The leader epoch of each record, as a consumer reads them from offset 0. */
+    private List<Integer> epochs(int node) throws Exception {
+        LocalPartition partition = cluster.node(node).registry.find(PARTITION);
+        PartitionView view = partition.view();
+        List<Integer> epochs = new ArrayList<>();
+        while (epochs.size() < view.logEndOffset()) {
+            long offset = epochs.size();
+            try (LogSlice slice = LogAnswer.whenReady(
+                            partition, () -> view.log().read(offset, offset + 1, 1000, true), Runnable::run)
+                    .get()
+                    .orRefuse(PARTITION)) {
+                ByteBuffer batch = ByteBuffer.allocate(slice.length());
+                slice.copyTo(batch);
+                assertThat(RecordBatch.baseOffset(batch, 0)).isEqualTo(offset);
+                epochs.add(RecordBatch.partitionLeaderEpoch(batch, 0));
+            }
+        }
+        return epochs;
+    }
+
+    private void rejoinAndLead(int node) throws Exception {
+        cluster.start(node);
+        cluster.awaitView(node, view -> cluster.decided().inSyncReplicas().contains(node));
+        lead(node, BOTH);
+    }
+
+    @Test
+    void anUncleanLeaderThatIsBehindTheStoreContinuesAfterIt() throws Exception {
+        cluster.stop(1);
+        cluster.start(2);
+        lead(2, List.of(2));
+        append(2, 1);
+
+        assertThat(epochs(2)).containsExactly(1, 1, 2, 2, 2, 3);
+        rejoinAndLead(1);
+        assertThat(epochs(1)).containsExactly(1, 1, 2, 2, 2, 3);
+    }
+
+    @Test
+    void anUncleanLeaderThatHasNewWritesDropsTheOtherHistoryAndItsFollowerCopiesWhatIsNotUploaded() throws Exception {
+        cluster.stop(1);
+        journalIsAway = true;
+        configure("true");
+        cluster.start(2);
+        lead(2, List.of(2));
+        append(2, 5);
+        journalIsAway = false;
+        cluster.awaitView(2, view -> view.log().tiers().uploadOffset() == 2);
+
+        assertThat(epochs(2)).containsExactly(1, 1, 3, 3, 3, 3, 3);
+        rejoinAndLead(1);
+        assertThat(epochs(1)).containsExactly(1, 1, 3, 3, 3, 3, 3);
+    }
+
+    @Test
+    void recordsAreDeletedOnlyWhenTheJournalHasTheNewStart() throws Exception {
+        journalIsAway = true;
+        CompletableFuture<DeleteRecordsResult> result = new CompletableFuture<>();
+        cluster.node(1).replica(PARTITION).tell(new DeleteRecords(3, SteadyTime.millis() + 200, result::complete));
+
+        assertThat(result.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).why().code())
+                .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(epochs(1)).hasSize(6);
+        journalIsAway = false;
+        cluster.awaitView(1, view -> view.logStartOffset() == 3);
+    }
+}

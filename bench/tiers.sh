@@ -1,0 +1,58 @@
+# shellcheck shell=bash
+# Sourced by `run`, after kafka-port.sh: what tiered storage costs a node, with a folder as its store.
+
+TIER_PARTITIONS=100
+TIER_SEGMENTS_EACH=10000
+TIER_SENDING="batch.size=131072 linger.ms=5"
+
+tier_command() { "$HOME_OF_AKKORD/bin/akkord" "$@" --server "127.0.0.1:$GRPC_PORT"; }
+
+tier_topic() { # name, whether it is tiered
+  tier_command topic create "$1" --partitions 4 --config "remote.storage.enable=$2" --config segment.bytes=33554432 \
+    --config local.retention.bytes=0 >/dev/null
+}
+
+send_and_upload() { # topic; prints MB a second of the send alone
+  send "$1" "$KAFKA_RECORDS" "$TIER_SENDING"
+  until [ "$(tier_command topic describe "$1" | grep -c ' 0 B  *ok$')" = 4 ]; do sleep 1; done
+}
+
+tiers() {
+  local round reader
+  build_kafka
+  for ((round = 1; round <= ROUNDS; round++)); do
+    say "tiers: round $round of $ROUNDS"
+    rm -rf "$WORK/store" && mkdir "$WORK/store"
+    # The cache is smaller than the history, so that each read of it downloads.
+    AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dakkord.store.folder=$WORK/store -Dakkord.store.cache-size=256MiB -Dakkord.store.check-interval=1s" \
+      start_broker akkord
+    tier_topic warm true && send_and_upload warm >/dev/null
+    tool ReadAll "$AT" warm "$KAFKA_RECORDS" >/dev/null
+    tier_topic plain false && with_cpu "$WORK/tiers-plain" send plain "$KAFKA_RECORDS" "$TIER_SENDING"
+    tier_topic tiered true && with_cpu "$WORK/tiers-tiered" send_and_upload tiered
+    with_cpu "$WORK/tiers-local" tool ReadAll "$AT" plain "$KAFKA_RECORDS"
+    with_cpu "$WORK/tiers-remote" tool ReadAll "$AT" tiered "$KAFKA_RECORDS"
+    topic alone 1 && tool Ping "$AT" alone "$LATENCY_MESSAGES" | awk '{ print $2 }' >>"$WORK/tiers-p99"
+    topic beside 1 && touch "$WORK/reading"
+    (while [ -e "$WORK/reading" ]; do tool ReadAll "$AT" tiered "$KAFKA_RECORDS" >/dev/null; done) &
+    reader=$!
+    tool Ping "$AT" beside "$LATENCY_MESSAGES" | awk '{ print $2 }' >>"$WORK/tiers-p99-beside"
+    rm "$WORK/reading" && wait "$reader"
+    end TERM "$NODE"
+  done
+  "$JAVA" -Xmx320m -Xmn32m -XX:+UseParallelGC -cp "$AKKORD_CP" RemoteSegments "$WORK/segments" "$TIER_PARTITIONS" "$TIER_SEGMENTS_EACH" 2>>"$WORK/tools.log" |
+    awk -v to="$WORK/tiers-heap" '/^heap/ { print $2 >(to "-before"); print $3 >(to "-loaded"); print $4 >(to "-idle") }'
+  result "send, not tiered" MB/s "$WORK/tiers-plain"
+  result "  CPU a GiB" s "$WORK/tiers-plain-cpu"
+  result "send, while uploads run" MB/s "$WORK/tiers-tiered"
+  result "  CPU a GiB, with the uploads" s "$WORK/tiers-tiered-cpu"
+  result "read, local" MiB/s "$WORK/tiers-local"
+  result "  CPU a GiB" s "$WORK/tiers-local-cpu"
+  result "read, from the store" MiB/s "$WORK/tiers-remote"
+  result "  CPU a GiB" s "$WORK/tiers-remote-cpu"
+  result "there and back, 99 %" ms "$WORK/tiers-p99"
+  result "  while a consumer reads from the store" ms "$WORK/tiers-p99-beside"
+  result "live heap with $TIER_PARTITIONS partitions" MiB "$WORK/tiers-heap-before"
+  result "  with $TIER_SEGMENTS_EACH remote segments each" MiB "$WORK/tiers-heap-loaded"
+  result "  when their keepers are idle" MiB "$WORK/tiers-heap-idle"
+}
