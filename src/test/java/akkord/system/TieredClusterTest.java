@@ -90,13 +90,20 @@ class TieredClusterTest {
             }
 
             @Override
-            public byte[] md5() {
-                return Content.of(new byte[] {1}).md5();
+            public int crc32c() {
+                return Content.of(bytes).crc32c();
+            }
+
+            @Override
+            public InputStream openUnlimited() {
+                return new ByteArrayInputStream(bytes);
             }
 
             @Override
             public InputStream open() {
-                return new ByteArrayInputStream(bytes);
+                byte[] changed = bytes.clone();
+                changed[50] = 1;
+                return new ByteArrayInputStream(changed);
             }
         };
     }

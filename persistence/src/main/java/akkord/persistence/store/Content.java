@@ -2,18 +2,23 @@ package akkord.persistence.store;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.zip.CRC32C;
 
 /** The bytes of an object to be stored. They may be read several times. */
 public interface Content {
 
     long length();
 
-    /** The checksum that S3 verifies. */
-    byte[] md5();
+    /** The CRC32C that the bytes had when they were verified. A store refuses them if it reads others. */
+    int crc32c();
 
+    /** The bytes to send, at the node's rate limit. */
     InputStream open();
+
+    /** The same bytes without the limit, to compute a checksum. */
+    default InputStream openUnlimited() {
+        return open();
+    }
 
     static Content of(byte[] bytes) {
         return new Content() {
@@ -23,8 +28,10 @@ public interface Content {
             }
 
             @Override
-            public byte[] md5() {
-                return newMd5().digest(bytes);
+            public int crc32c() {
+                CRC32C crc = new CRC32C();
+                crc.update(bytes);
+                return (int) crc.getValue();
             }
 
             @Override
@@ -32,13 +39,5 @@ public interface Content {
                 return new ByteArrayInputStream(bytes);
             }
         };
-    }
-
-    static MessageDigest newMd5() {
-        try {
-            return MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("every JVM has MD5", absent);
-        }
     }
 }

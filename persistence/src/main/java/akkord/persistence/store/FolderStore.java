@@ -16,10 +16,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,24 +68,24 @@ public final class FolderStore implements ObjectStore {
     public void put(String key, Content content) throws IOException {
         access("write", key, path -> {
             try (InputStream in = content.open()) {
-                return write(path, in, content.md5());
+                return write(path, in, content.crc32c());
             }
         });
     }
 
-    private Path write(Path path, InputStream in, byte @Nullable [] expectedMd5) throws IOException {
+    private Path write(Path path, InputStream in, @Nullable Integer expectedCrc) throws IOException {
         Path partial = path.resolveSibling(path.getFileName() + PARTIAL);
         Files.createDirectories(LogFiles.parent(path));
         try (FileChannel file = FileChannel.open(
                 partial, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            MessageDigest md5 = Content.newMd5();
+            CRC32C crc = new CRC32C();
             OutputStream out = Channels.newOutputStream(file);
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                md5.update(buffer, 0, read);
+                crc.update(buffer, 0, read);
                 out.write(buffer, 0, read);
             }
-            if (expectedMd5 != null && !Arrays.equals(md5.digest(), expectedMd5))
+            if (expectedCrc != null && (int) crc.getValue() != expectedCrc)
                 throw new IOException("the bytes do not match their checksum");
             Force.DISK.file(partial, file);
         } catch (IOException failed) {

@@ -2,12 +2,19 @@ package akkord.persistence.store;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -38,11 +45,13 @@ final class S3Store implements ObjectStore {
     private final S3Client client;
     private final String bucket;
     private final String prefix;
+    private final boolean signsContent;
 
     private S3Store(S3Client client, StoreSettings settings) {
         this.client = client;
         this.bucket = settings.bucket();
         this.prefix = settings.prefix();
+        this.signsContent = settings.endpoint().startsWith("http://");
     }
 
     static ObjectStore open(StoreSettings settings) throws StoreException {
@@ -108,13 +117,31 @@ final class S3Store implements ObjectStore {
 
     @Override
     public void put(String key, Content content) throws IOException {
-        String md5 = Base64.getEncoder().encodeToString(content.md5());
-        RequestBody body = RequestBody.fromContentProvider(content::open, content.length(), "application/octet-stream");
+        String md5 = send("write", key, () -> md5(content));
+        // Without TLS the SDK reads the content once for its signature before it sends it.
+        AtomicBoolean isSigning = new AtomicBoolean(signsContent);
+        RequestBody body = RequestBody.fromContentProvider(
+                () -> isSigning.getAndSet(false) ? content.openUnlimited() : content.open(),
+                content.length(),
+                "application/octet-stream");
         send(
                 "write",
                 key,
                 () -> client.putObject(
                         put -> put.bucket(bucket).key(prefix + key).contentMD5(md5), body));
+    }
+
+    private static String md5(Content content) throws IOException {
+        CRC32C crc = new CRC32C();
+        try (DigestInputStream in = new DigestInputStream(
+                new CheckedInputStream(content.openUnlimited(), crc), MessageDigest.getInstance("MD5"))) {
+            in.transferTo(OutputStream.nullOutputStream());
+            if ((int) crc.getValue() != content.crc32c())
+                throw new IOException("the bytes do not match their checksum");
+            return Base64.getEncoder().encodeToString(in.getMessageDigest().digest());
+        } catch (NoSuchAlgorithmException absent) {
+            throw new IllegalStateException("every JVM has MD5", absent);
+        }
     }
 
     @Override

@@ -20,12 +20,12 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The first pass over a local segment before its upload: verifies every batch, and builds the index and the producer state. */
@@ -42,7 +42,7 @@ final class SegmentSurvey {
     private final ProducerTable producers;
     private final long nowMillis;
 
-    private final MessageDigest md5 = Content.newMd5();
+    private final CRC32C crc = new CRC32C();
     private final List<SegmentIndex.Chunk> chunks = new ArrayList<>();
     private final Set<AbortedTransaction> aborted = new LinkedHashSet<>();
     private final List<Commit> commits = new ArrayList<>();
@@ -100,7 +100,7 @@ final class SegmentSurvey {
         chunks.add(new SegmentIndex.Chunk(
                 baseOffset, endOffset, maxTimestamp, position, at, SegmentIndex.crc(buffer.array(), at)));
         aborted.addAll(log.abortedTransactions(baseOffset, endOffset));
-        md5.update(buffer.array(), 0, at);
+        crc.update(buffer.array(), 0, at);
         position += at;
     }
 
@@ -186,7 +186,7 @@ final class SegmentSurvey {
 
     /** The surveyed bytes, read from the file again. The store refuses them if they have changed since. */
     Content content(DiskRate rate) {
-        byte[] digest = md5.digest();
+
         return new Content() {
             @Override
             public long length() {
@@ -194,8 +194,13 @@ final class SegmentSurvey {
             }
 
             @Override
-            public byte[] md5() {
-                return digest;
+            public int crc32c() {
+                return (int) crc.getValue();
+            }
+
+            @Override
+            public InputStream openUnlimited() {
+                return new BufferedInputStream(new SliceStream(null), READ_BYTES_MAX);
             }
 
             @Override
@@ -206,10 +211,10 @@ final class SegmentSurvey {
     }
 
     private final class SliceStream extends InputStream {
-        private final DiskRate rate;
+        private final @Nullable DiskRate rate;
         private int at;
 
-        SliceStream(DiskRate rate) {
+        SliceStream(@Nullable DiskRate rate) {
             this.rate = rate;
         }
 
@@ -223,7 +228,7 @@ final class SegmentSurvey {
         public int read(byte[] target, int offset, int length) throws IOException {
             if (at == position) return -1;
             int wanted = Math.min(Math.min(length, READ_BYTES_MAX), position - at);
-            rate.take(wanted);
+            if (rate != null) rate.take(wanted);
             int read = slice.channel().read(ByteBuffer.wrap(target, offset, wanted), slice.position() + at);
             if (read < 0) throw new EOFException("the segment was truncated during its upload");
             at += read;

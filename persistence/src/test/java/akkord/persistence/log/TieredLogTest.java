@@ -36,6 +36,7 @@ import akkord.protocol.partition.RemoteReadPendingException;
 import akkord.protocol.transaction.TransactionMarker;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -328,11 +329,32 @@ class TieredLogTest {
     }
 
     @Test
-    void aDamagedLocalSegmentIsNotUploaded() throws IOException {
+    void aSegmentThatChangesAfterItWasVerifiedIsNotStored() throws IOException {
         fill(60);
+        // The rate is first asked for when the verified bytes are read again to be sent.
+        DiskRate damaging = DiskRate.of(() -> {
+            damageFirstSegment();
+            return 1e12;
+        });
+
+        assertThatThrownBy(() -> objects.upload(
+                        log.reader(), new TierEffect.Upload(1, 0, closed().get(0), null), damaging, 0, 0))
+                .hasMessageContaining("do not match their checksum");
+        store.list("", key -> assertThat(key).as("no object is left").isNull());
+    }
+
+    private void damageFirstSegment() {
         try (FileChannel file = FileChannel.open(log.state().segments()[0].path(), StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.wrap(new byte[] {-1, -1}), 70);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
+    }
+
+    @Test
+    void aDamagedLocalSegmentIsNotUploaded() throws IOException {
+        fill(60);
+        damageFirstSegment();
 
         assertThatThrownBy(() -> upload(closed().get(0))).isInstanceOf(DamagedLogException.class);
         assertThat(store.folders("")).isEmpty();
