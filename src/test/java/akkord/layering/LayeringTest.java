@@ -30,9 +30,14 @@ class LayeringTest {
 
     private static final String[] PURE_CORES = {
         "akkord.protocol.memory.core..",
+        "akkord.protocol.services.fanout.core..",
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
+        "akkord.actors.schema.core..",
         "akkord.actors.share.core..",
+        "akkord.actors.queue.core..",
+        "akkord.protocol.queue.consumer..",
+        "akkord.protocol.offsets..",
         "akkord.actors.transaction.core..",
         "akkord.actors.balance..",
         "akkord.actors.controller",
@@ -42,6 +47,7 @@ class LayeringTest {
         "akkord.persistence.tier.core..",
         "akkord.protocol.domain..",
         "akkord.protocol.producer..",
+        "akkord.protocol.services.queue.temporary.core..",
         "akkord.protocol.metadata.."
     };
 
@@ -126,6 +132,18 @@ class LayeringTest {
                 .check(OURS);
     }
 
+    /** A node never loads DuckDB: only the engine's process does. */
+    @Test
+    void onlyTheEngineUsesDuckDbAndNothingUsesTheEngine() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("akkord.protocol.engine..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.duckdb..", "akkord.protocol.engine..")
+                .check(OURS);
+    }
+
     @Test
     void theDoorsReachTheInsideThroughTheProtocolOnly() {
         classes()
@@ -184,6 +202,8 @@ class LayeringTest {
                         .and(JavaClass.Predicates.resideOutsideOfPackages(
                                 "..services.node",
                                 "..services.client",
+                                "..services.fanout..",
+                                "..services.queue",
                                 "..services.access",
                                 "..services.rights",
                                 "..services.common")))
@@ -269,12 +289,14 @@ class LayeringTest {
                 .check(OURS);
     }
 
-    /** {@code Subscribers} of the controller says why. This one watches what it has spawned. */
+    /** {@code Subscribers} of the controller says why. These two watch what they have spawned. */
     @Test
     void nobodyWatchesAnActorOfAnotherNode() {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("akkord.sharding.controller.ControllerHost")
+                .and()
+                .doNotHaveFullyQualifiedName("akkord.sharding.schema.RegistryHost")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "an actor watches another",

@@ -3,6 +3,7 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
@@ -73,6 +74,10 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
         }
 
         TopicImage create(NewTopic topic) {
+            if (SchemaValidation.isNamedIn(topic.config()))
+                Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()).ifPresent(refusal -> {
+                    throw new RefusedException(refusal);
+                });
             checkName(topic);
             TopicConfigSchema.validate(topic.config())
                     .or(() -> TieredTopics.validate(Map.of(), topic.config(), rules.settings()))
@@ -82,7 +87,9 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                     .ifPresent(refusal -> {
                         throw new RefusedException(refusal);
                     });
+            RoutingChecks.check(topic.config(), partitionCount(topic), state.featureLevel());
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);
+            QueueTopics.check(state, topic.name(), replicas.size(), topic.config());
             Set<Integer> live = state.liveNodes();
             List<PartitionImage> partitions = replicas.stream()
                     .map(nodes -> Leadership.first(nodes, live)
@@ -114,8 +121,13 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                                 + ": names must differ in more than '.' and '_'");
         }
 
+        private int partitionCount(NewTopic topic) {
+            if (!topic.assignment().isEmpty()) return topic.assignment().size();
+            return topic.partitions() == -1 ? rules.settings().numPartitions() : topic.partitions();
+        }
+
         private List<List<Integer>> place(NewTopic topic) {
-            int partitions = topic.partitions() == -1 ? rules.settings().numPartitions() : topic.partitions();
+            int partitions = partitionCount(topic);
             int replicas = topic.replicationFactor() == -1
                     ? rules.settings().defaultReplicationFactor()
                     : topic.replicationFactor();

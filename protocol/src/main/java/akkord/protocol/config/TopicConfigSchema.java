@@ -4,9 +4,11 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Every topic setting that Kafka 4.x documents, and how settings become {@link TopicSettings}. */
@@ -71,7 +73,9 @@ public final class TopicConfigSchema {
 
     private static Map<String, ConfigKey> table() {
         Map<String, ConfigKey> table = new LinkedHashMap<>();
-        TopicConfigKeys.ALL.forEach(key -> table.put(key.name(), key));
+        Stream.concat(TopicConfigKeys.ALL.stream(), SchemaValidation.configKeys().stream())
+                .sorted(Comparator.comparing(ConfigKey::name))
+                .forEach(key -> table.put(key.name(), key));
         return Collections.unmodifiableMap(table);
     }
 }

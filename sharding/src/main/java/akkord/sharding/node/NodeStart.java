@@ -44,6 +44,7 @@ import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.metadata.ServingCheck;
 import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.schema.RegistryLink;
 import akkord.sharding.settings.LibraryDefaults;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
@@ -177,6 +178,8 @@ final class NodeStart {
             FeaturePlane features,
             ControlPlane control,
             GroupPlane groups,
+            QueuePlane queues,
+            RegistryLink schemas,
             TransactionPlane transactions) {}
 
     private Node start() {
@@ -266,12 +269,14 @@ final class NodeStart {
                 self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
         CatchUp catchUp = new CatchUp(settings.nodeId());
+        QueuePlane queues = new QueuePlane(actors, effective, cache);
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
             // An image that does not list this process yet holds decisions about the node's previous process.
             if (ControlPlane.isShown(image, process)) {
                 partitions.imageChanged(image);
                 catchUp.imageChanged(image);
+                queues.imageChanged(image);
             }
             tiers.imageChanged(image);
             replicas.imageChanged();
@@ -307,6 +312,9 @@ final class NodeStart {
                 features,
                 control,
                 groups,
+                queues,
+                new RegistryLink(
+                        actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
                 transactions);
     }
 
@@ -326,6 +334,8 @@ final class NodeStart {
         rows.addAll(moreDoors);
         Doors doors = new Doors(planes.actors(), context, rows, BESIDE);
         planes.groups().deadLetters(doors.services().thenApply(NodeServices::deadLetters));
+        planes.groups().delayedRecords(doors.services().thenApply(NodeServices::delayedRecords));
+        planes.queues().connect(planes.control().link(), doors.services());
         return doors;
     }
 
@@ -350,12 +360,14 @@ final class NodeStart {
                 control.link(),
                 planes.groups().access(),
                 planes.groups().shares(),
+                planes.queues().access(),
                 planes.transactions().access(),
                 planes.events(),
                 live,
                 planes.logs(),
                 Version.TEXT,
                 BalancerHost.start(planes.actors(), balance),
+                planes.schemas(),
                 new DoorSecurity(checked.security().grpc(), AclAuthorizer.of(broker, cache), quotas),
                 () -> control.quorum().latest().voters());
     }
@@ -408,6 +420,7 @@ final class NodeStart {
         List<Reporter> reporters = new ArrayList<>();
         for (Door.Open door : doors) reporters.addAll(door.metrics());
         reporters.add(planes.events().metrics());
+        reporters.add(planes.schemas());
         reporters.add(planes.tiers());
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));

@@ -11,9 +11,14 @@ import { Group } from './group.js';
 import { Groups } from './groups.js';
 import { Jump } from './jump.js';
 import { NodePage } from './node.js';
+import { Queue } from './queue.js';
+import { Queues } from './queues.js';
 import { Security } from './security.js';
 import { SignIn } from './sign-in.js';
+import { Sql } from './sql.js';
 import { Story } from './story.js';
+import { Subject } from './subject.js';
+import { Subjects } from './subjects.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
 import { Transaction, Transactions } from './transactions.js';
@@ -23,7 +28,10 @@ const SECTIONS = [
   { id: 'cluster', title: 'Cluster', All: Cluster, One: NodePage, titleOf: (id) => `Node ${id}` },
   { id: 'topics', title: 'Topics', All: Topics, One: Topic },
   { id: 'groups', title: 'Groups', All: Groups, One: Group },
+  { id: 'queues', title: 'Queues', All: Queues, One: Queue },
+  { id: 'schemas', title: 'Schemas', All: Subjects, One: Subject },
   { id: 'story', title: 'Story', All: Story },
+  { id: 'sql', title: 'SQL', All: Sql },
   { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
   { id: 'balance', title: 'Balance', All: Balance },
   { id: 'security', title: 'Security', All: Security, One: Security, titleOf: () => 'Security' },

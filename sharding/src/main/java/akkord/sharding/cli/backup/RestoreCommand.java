@@ -7,6 +7,7 @@ import akkord.protocol.grpc.v1.StoredTopic;
 import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.Restore;
 import akkord.sharding.backup.RestoreFromStore;
+import akkord.sharding.backup.SchemaRestore;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Spec;
 /** {@code akkord restore}. */
 @Command(
         name = "restore",
-        description = "Bring a backup, or tiered topics from the object store, into a running cluster.",
+        description =
+                "Bring the topics, schemas, settings and groups of a backup, or tiered topics from the object store, into a running cluster.",
         footer = {
             "",
             "The backup is checked first. Its topics must not be there; start their clients",
@@ -45,6 +47,12 @@ import picocli.CommandLine.Spec;
             "  akkord restore --from-store --dry-run"
         })
 public final class RestoreCommand implements Callable<Integer> {
+
+    enum SchemaChoice {
+        ALL,
+        TOPICS,
+        NONE
+    }
 
     @Mixin
     private final Connection connection = new Connection();
@@ -85,6 +93,13 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "A setting that the topics get in place of their own.")
     private Map<String, String> config = new TreeMap<>();
 
+    @Option(
+            names = "--schemas",
+            paramLabel = "all|topics|none",
+            description =
+                    "Which subjects to restore; topics: those whose names begin with a restored topic's and a dash (default: all, or topics with --topic).")
+    private @Nullable SchemaChoice schemas;
+
     @Option(names = "--dry-run", description = "Check the backup and the cluster; change nothing.")
     private boolean dryRun;
 
@@ -100,11 +115,30 @@ public final class RestoreCommand implements Callable<Integer> {
         try (AkkordClient node = connection.open();
                 BackupOutput output = new BackupOutput(Invocation.err(spec))) {
             Restore restore = new Restore(node, files, contents);
+            SchemaRestore registry = new SchemaRestore(node, files, contents, subject -> isRestored(subject, contents));
             restore.check();
+            if (schemas() != SchemaChoice.NONE) registry.check();
+            if (!dryRun && schemas() != SchemaChoice.NONE) registry.run(System.currentTimeMillis());
             if (!dryRun) restore.run(output);
         }
-        Invocation.out(spec).println((dryRun ? "Would restore " : "Restored ") + BackupOutput.summary(contents) + ".");
+        Invocation.out(spec)
+                .println((dryRun ? "Would restore " : "Restored ")
+                        + BackupOutput.summary(
+                                schemas() == SchemaChoice.ALL
+                                        ? contents
+                                        : contents.toBuilder().clearSchemas().build())
+                        + ".");
         return 0;
+    }
+
+    private SchemaChoice schemas() {
+        if (schemas != null) return schemas;
+        return topics.isEmpty() ? SchemaChoice.ALL : SchemaChoice.TOPICS;
+    }
+
+    private boolean isRestored(String subject, BackupContents contents) {
+        return schemas() == SchemaChoice.ALL
+                || contents.getTopicsList().stream().anyMatch(topic -> subject.startsWith(topic.getName() + "-"));
     }
 
     private int restoreFromStore() throws IOException, InterruptedException {

@@ -3,12 +3,14 @@ package akkord.protocol.services.produce;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.BatchesPart;
+import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.metadata.Feature;
@@ -25,6 +27,8 @@ import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.payload.PayloadContext;
+import akkord.protocol.services.payload.SchemaEnforcer;
 import akkord.protocol.services.topic.TopicCreation;
 import akkord.protocol.services.transaction.TransactionPosition;
 import akkord.protocol.services.transaction.TransactionsSettings;
@@ -39,6 +43,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one request's records: sorted by partition, a message to each partition, one answer for all. */
@@ -62,6 +67,8 @@ public final class ProduceCall {
     private final TransactionsSettings transactions;
     private final MetadataCache metadata;
     private final ProducerIds ids;
+    private final Routers routers;
+    private final Supplier<PayloadContext> payloads;
     private final KeylessTurns turns = new KeylessTurns();
     private final SharedProducer shared = new SharedProducer(this::producer);
 
@@ -70,6 +77,7 @@ public final class ProduceCall {
         this.creation = context.creation();
         this.configs = context.configs();
         this.led = context.leaders();
+        this.routers = new Routers(partition -> led.find(partition) != null);
         this.elsewhere = new RemoteProduce(
                 context.peers(), new LeaderWatch(context.metadata(), led, system.executionContext()), settings);
         this.answering = system.executionContext();
@@ -79,11 +87,17 @@ public final class ProduceCall {
         this.transactions = TransactionsSettings.from(system.settings().config().getConfig("akkord.grpc.transactions"));
         this.metadata = context.metadata();
         this.ids = context.ids();
+        this.payloads = context.payloads();
     }
 
     /** Fails with a {@link RefusedException} when every part of the request was refused. */
     public CompletionStage<ProduceResponse> produce(ProduceRequest request) {
         return start(request, begin(), this::appendSingle).thenCompose(answer -> answer);
+    }
+
+    /** As {@link #produce}, but always numbered, so that the request is also retried if this node loses the leadership. */
+    public CompletionStage<ProduceResponse> produceNumbered(ProduceRequest request) {
+        return start(request, begin(), this::appendShared).thenCompose(answer -> answer);
     }
 
     /** How a call writes a request with acks=all outside of transactions. See {@link StreamProducer#append}. */
@@ -101,7 +115,14 @@ public final class ProduceCall {
             ByteBuffer batches,
             long deadlineMillis,
             Supplier<CompletableFuture<AppendResult>> attempt) {
-        if (led.elsewhere(to) == null) return attempt.get();
+        return led.elsewhere(to) == null ? attempt.get() : appendShared(to, batches, deadlineMillis, attempt);
+    }
+
+    private CompletableFuture<AppendResult> appendShared(
+            TopicPartition to,
+            ByteBuffer batches,
+            long deadlineMillis,
+            Supplier<CompletableFuture<AppendResult>> attempt) {
         return shared.get()
                 .thenCompose(producer -> appender(producer).append(to, batches, deadlineMillis, attempt))
                 .toCompletableFuture();
@@ -145,7 +166,9 @@ public final class ProduceCall {
             ProduceRequest request, WritingCall call, Appender appender) {
         try {
             Acks acks = check(request);
-            return topic(request).thenApply(topic -> append(topic, request, acks, call, appender));
+            return topic(request)
+                    .thenCompose(topic -> validated(topic, request))
+                    .thenApply(topic -> append(topic, request, acks, call, appender));
         } catch (RefusedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -161,6 +184,15 @@ public final class ProduceCall {
         if (metadata.image().version() >= version) return topic.get();
         return metadata.await(image -> image.version() >= version, IMAGE_WITHIN)
                 .thenComposeAsync(image -> topic.get(), answering);
+    }
+
+    /** Refuses the whole request before any record has a sequence number. A stream starts its next request only afterwards. */
+    private CompletionStage<TopicImage> validated(TopicImage topic, ProduceRequest request) {
+        SchemaValidation validation = SchemaValidation.of(topic.config());
+        if (validation == null) return CompletableFuture.completedFuture(topic);
+        return new SchemaEnforcer(payloads.get())
+                .require(topic.name(), validation, request.getRecordsList())
+                .thenApplyAsync(valid -> topic, answering);
     }
 
     private static Acks check(ProduceRequest request) {
@@ -193,9 +225,8 @@ public final class ProduceCall {
             TopicImage topic, ProduceRequest request, Acks acks, WritingCall call, Appender appender) {
         TransactionPosition position =
                 request.hasTransaction() ? call.positions().next(request.getTransaction()) : null;
-        int partitions = position == null ? topic.partitions().size() : position.partitions(topic);
-        int keyless = position == null ? nextKeyless(topic) : position.keyless(topic);
-        ProducePlan plan = ProducePlan.of(request, partitions, keyless, configs.of(topic), System.currentTimeMillis());
+        ToIntFunction<NewRecord> router = position == null ? routers.of(topic) : routers.of(topic, position);
+        ProducePlan plan = ProducePlan.of(request, router, configs.of(topic), System.currentTimeMillis());
         TransactionPosition behind = position == null ? null : position.number(topic, plan.batches());
         if (behind != null) call.positions().written(behind);
         long timeoutMillis = timeoutMillis(request.getTimeoutMs());
@@ -248,17 +279,6 @@ public final class ProduceCall {
         CompletableFuture<AppendResult> result = new CompletableFuture<>();
         local.actor().tell(new PartitionCommand.Append(BatchBytes.of(batches), acks, deadlineMillis, result::complete));
         return result;
-    }
-
-    /** The next partition in round-robin order, preferring those that this node leads. One request forms one batch. */
-    private int nextKeyless(TopicImage topic) {
-        int partitions = topic.partitions().size();
-        int turn = turns.next(topic.id(), partitions);
-        for (int i = 0; i < partitions; i++) {
-            int candidate = (turn + i) % partitions;
-            if (led.find(new TopicPartition(topic.name(), candidate)) != null) return candidate;
-        }
-        return turn;
     }
 
     /** The answer in a stream to a request that failed as a whole. */

@@ -21,6 +21,7 @@ import akkord.protocol.search.Conditions;
 import akkord.protocol.search.Hit;
 import akkord.protocol.search.PartitionSearch;
 import akkord.protocol.search.SearchStep;
+import akkord.protocol.services.payload.SearchDecoder;
 import akkord.protocol.time.SpareTime;
 import java.io.IOException;
 import java.util.Optional;
@@ -40,6 +41,7 @@ final class LocalQuery {
     private final TopicId topicId;
     private final QueryRequest request;
     private final Conditions conditions;
+    private final @Nullable SearchDecoder decoder;
     private volatile boolean isWanted = true;
     private @Nullable PartitionSearch search;
     private long left;
@@ -55,7 +57,11 @@ final class LocalQuery {
         this.partition = partition;
         this.topicId = topicId;
         this.request = request;
-        this.conditions = QueryConditions.of(request);
+        boolean decodes = request.getDecoded() && request.getContainsCount() > 0;
+        this.decoder = decodes ? new SearchDecoder(context.payloads().get()) : null;
+        this.conditions = decoder == null
+                ? QueryConditions.of(request)
+                : QueryConditions.of(request).alsoIn(decoder);
         this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
     }
 
@@ -111,6 +117,7 @@ final class LocalQuery {
         PartitionSearch known = search == null ? begin(log, view.logStartOffset(), readable) : search;
         search = known;
         boolean isStepOver = step.isFull() || (step.bytesRead() > 0 && System.nanoTime() - untilNanos >= 0);
+        if (decoder != null) decoder.beginStep();
         if (!isStepOver) known.next(log, readable, step, new Turn(untilNanos)::shouldContinue);
         QueryResponse answer = answer(log, known, step);
         left -= step.hits().size();

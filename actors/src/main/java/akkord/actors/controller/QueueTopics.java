@@ -1,0 +1,32 @@
+package akkord.actors.controller;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
+import java.util.Map;
+
+/** The rules for a topic that stores a durable queue. Each check throws a {@link RefusedException}. */
+final class QueueTopics {
+
+    private QueueTopics() {}
+
+    /** Checks a topic as it would be after its creation or a change. */
+    static void check(ControllerState state, String topic, int partitions, Map<String, String> config) {
+        TopicImage before = state.topics().get(topic);
+        String defined = before == null ? null : before.config().get(QueueConfig.KEY);
+        if (defined != null && !defined.equals(config.get(QueueConfig.KEY)))
+            refuse(new Refusal(
+                    ErrorCode.INVALID_CONFIG,
+                    QueueConfig.KEY + " of topic " + topic + " cannot change: create another queue"));
+        if (!config.containsKey(QueueConfig.KEY)) return;
+        Feature.QUEUES.refusalAt(state.featureLevel()).ifPresent(QueueTopics::refuse);
+        QueueConfig.refusal(topic, partitions, config).ifPresent(QueueTopics::refuse);
+    }
+
+    private static void refuse(Refusal why) {
+        throw new RefusedException(why);
+    }
+}
