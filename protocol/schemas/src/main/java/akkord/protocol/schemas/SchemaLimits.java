@@ -1,6 +1,7 @@
 package akkord.protocol.schemas;
 
 import com.typesafe.config.Config;
+import java.time.Duration;
 
 /**
  * The limits of schemas and of their payloads; {@code akkord.schema-formats} in reference.conf explains each.
@@ -12,12 +13,17 @@ public record SchemaLimits(
         int payloadDepthMax,
         int decodedBytesMax,
         int jsonValuesMax,
-        int stepsMax) {
+        int stepsMax,
+        Duration cpuTimeMax) {
 
     public static final String PATH = "akkord.schema-formats";
 
+    /** Of a type's full name, or of a subschema's base URI. The libraries keep a copy for everything below it. */
+    public static final int NAME_CHARS_MAX = 500;
+
     /** The same as in reference.conf, for programs that read no settings. */
-    public static final SchemaLimits DEFAULTS = new SchemaLimits(1 << 20, 100, 100, 100, 8 << 20, 200_000, 1_000_000);
+    public static final SchemaLimits DEFAULTS =
+            new SchemaLimits(1 << 20, 100, 100, 100, 8 << 20, 200_000, 1_000_000, Duration.ofSeconds(2));
 
     /** @param root the node's whole configuration */
     public static SchemaLimits from(Config root) {
@@ -29,7 +35,15 @@ public record SchemaLimits(
                 limits.getInt("max-payload-depth"),
                 Math.toIntExact(limits.getBytes("max-decoded-size")),
                 limits.getInt("max-json-values"),
-                limits.getInt("max-steps"));
+                limits.getInt("max-steps"),
+                limits.getDuration("max-cpu-time"));
+    }
+
+    /** @throws InvalidSchemaException if the name is longer than {@link #NAME_CHARS_MAX} */
+    public static void checkName(String name) {
+        if (name.length() > NAME_CHARS_MAX)
+            throw new InvalidSchemaException(
+                    "The name " + name.substring(0, 60) + "... has more than " + NAME_CHARS_MAX + " characters.");
     }
 
     /** The end of a message that refuses an input: the limit's value and the name of its setting. */

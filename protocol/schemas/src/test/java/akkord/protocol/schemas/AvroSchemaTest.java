@@ -146,6 +146,7 @@ class AvroSchemaTest {
     @Test
     void invalidSchemasAreRefusedWithTheCause() {
         assertInvalid(() -> avro("{'type':"), "not JSON");
+        assertInvalid(() -> avro("{'type':'fixed','size':1,'name':'" + "n".repeat(501) + "'}"), "500 characters");
         assertInvalid(() -> avro(record("{'name':'a','type':'Missing'}")), "Missing");
         assertInvalid(() -> avro("'Missing'"), "Missing");
         assertInvalid(() -> avro(record("{'name':'a','type':'int'},{'name':'a','type':'int'}")), "Duplicate field a");

@@ -14,8 +14,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schemas.Field.Kind;
+import akkord.protocol.schemas.parser.SchemaParser;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -125,6 +127,28 @@ class JsonSchemaTest {
     }
 
     @Test
+    void workWithinTheLimitOfStepsStillMeetsTheLimitOfCpuTime() {
+        SchemaLimits hasty = new SchemaLimits(1000, 1, 10, 10, 1 << 20, 200_000, 1_000_000, Duration.ZERO);
+        ParsedSchema schema =
+                new SchemaParser(hasty).parse(new SchemaSource(SchemaType.JSON, quoted("{'items':{'minimum':0}}")));
+
+        assertRefused(() -> check(schema, "[" + "0.5,".repeat(150_000) + "0]"), "max-cpu-time");
+    }
+
+    @Test
+    void keywordsOfTheNewerDraftsAreNotOverlookedInAComparison() {
+        String newer = "{'$schema':'https://json-schema.org/draft/2020-12/schema',";
+
+        assertProblem(
+                jsonSchema(newer + "'contains':{}}"), jsonSchema(newer + "'contains':{},'minContains':0}"), "contains");
+        assertProblem(
+                jsonSchema(newer + "'contains':{},'maxContains':1}"),
+                jsonSchema("{'contains':{},'maxContains':1}"),
+                "contains");
+        assertProblem(jsonSchema(newer + "'items':{'$dynamicRef':'#'}}"), jsonSchema("{}"), "$dynamicRef");
+    }
+
+    @Test
     void referencesAreFoundByNameOrId() {
         Map<String, String> references = Map.of(
                 "common/customer.json", quoted("{'properties':{'home':{'$ref':'urn:town#/$defs/name'}}}"),
@@ -153,6 +177,7 @@ class JsonSchemaTest {
     void invalidSchemasAreRefusedWithTheCause() {
         assertInvalid(() -> jsonSchema("{'properties':{'a':{'type':'strin'}}}"), "at properties.a.type");
         assertInvalid(() -> jsonSchema("[]"), "invalid");
+        assertInvalid(() -> jsonSchema("{'$id':'urn:" + "n".repeat(500) + "','type':'null'}"), "500 characters");
         assertInvalid(() -> jsonSchema("{'pattern':'(a'}"), "The pattern \"(a\" is invalid");
         assertInvalid(() -> jsonSchema("{'patternProperties':{'^*':{}}}"), "nothing to repeat");
         assertInvalid(() -> jsonSchema("{'$ref':'#/definitions/none'}"), "none");

@@ -31,6 +31,8 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -276,6 +278,12 @@ class ProtobufSchemaTest {
     @Test
     void textsThatAreNoSchemaAreRefused() {
         assertInvalid(() -> proto("message M {".repeat(5000)), "max-schema-depth");
+        assertInvalid(() -> proto("message M {}".repeat(5001)), "5000 top-level declarations");
+        assertInvalid(() -> proto("package " + "p".repeat(499) + "; message M {}"), "500 characters");
+        String fields = IntStream.range(1, 5000)
+                .mapToObj(n -> "M f" + n + " = " + n + ";")
+                .collect(Collectors.joining());
+        assertInvalid(() -> proto("package " + "p".repeat(400) + "; message M {" + fields + "}"), "max-schema-size");
         assertInvalid(() -> parse(SchemaType.PROTOBUF, "edition = '2023';", Map.of()), "edition");
         assertInvalid(() -> parse(SchemaType.PROTOBUF, "nonsense", Map.of()), "neither the text");
         assertInvalid(() -> parse(SchemaType.PROTOBUF, " ", Map.of()), "empty");

@@ -38,7 +38,7 @@ public final class AvroSchema implements ParsedSchema {
 
     /** Invalid defaults are accepted, as other registries hold many; they count as absent. */
     public static ParsedSchema parse(SchemaSource source, SchemaLimits limits) {
-        JsonNode document = JsonInput.schema(source.text(), limits);
+        JsonNode document = document(source.text(), limits);
         ParseContext context = new ParseContext();
         Schema.Parser parser = new Schema.Parser(context).setValidateDefaults(false);
         source.references().forEach((name, text) -> parseReference(name, text, parser, limits));
@@ -60,9 +60,23 @@ public final class AvroSchema implements ParsedSchema {
         }
     }
 
+    private static JsonNode document(String text, SchemaLimits limits) {
+        JsonNode document = JsonInput.schema(text, limits);
+        checkNames(document);
+        return document;
+    }
+
+    private static void checkNames(JsonNode type) {
+        if (type.isArray()) type.forEach(AvroSchema::checkNames);
+        if (!type.isObject()) return;
+        SchemaLimits.checkName(
+                type.path("namespace").asText() + type.path("name").asText());
+        for (String inner : List.of("type", "fields", "items", "values")) checkNames(type.path(inner));
+    }
+
     private static void parseReference(String name, String text, Schema.Parser parser, SchemaLimits limits) {
         try {
-            parser.parseInternal(JsonInput.schema(text, limits).toString());
+            parser.parseInternal(document(text, limits).toString());
         } catch (RuntimeException invalid) {
             throw new InvalidSchemaException("The reference " + name + " is invalid: " + reason(invalid));
         }

@@ -38,7 +38,6 @@ final class Equivalence {
         if (!equal.add(pair)) return true;
         assumed.add(pair);
         boolean isSame = one.values.equals(other.values)
-                && !JsonCompatibility.isDynamic(one)
                 && one.lists.keySet().equals(other.lists.keySet())
                 && one.maps.keySet().equals(other.maps.keySet())
                 && one.lists.keySet().stream().allMatch(name -> lists(one.list(name), other.list(name), assumed))

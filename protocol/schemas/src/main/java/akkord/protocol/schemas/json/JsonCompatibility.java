@@ -61,11 +61,6 @@ final class JsonCompatibility {
         }
     }
 
-    /** The target of these keywords depends on the path by which they are reached. */
-    static boolean isDynamic(Subschema schema) {
-        return schema.values.containsKey("$dynamicRef") || schema.values.containsKey("$recursiveRef");
-    }
-
     /** Compares the whole value, or one of its properties or items. */
     private List<Incompatibility> member(Subschema reader, Values writer, String path) {
         Goal goal = new Goal(reader.target(), writer);
@@ -137,7 +132,6 @@ final class JsonCompatibility {
             return problem(path, "the writer allows " + kind.phrase() + ", and the reader does not");
         if (reader.values.containsKey("enum") || reader.values.containsKey("const"))
             return problem(path, "the reader allows only the values that it lists, and the writer allows others");
-        if (isDynamic(reader)) return problem(path, "schemas with $dynamicRef or $recursiveRef cannot be compared");
         List<Incompatibility> problems = new ArrayList<>();
         for (String reason : Bounds.broken(reader, writer, kind)) add(problems, problem(path, reason));
         if (kind == ValueKind.OBJECT) add(problems, objects(reader, writer, path));

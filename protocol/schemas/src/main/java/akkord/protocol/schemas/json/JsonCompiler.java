@@ -119,6 +119,7 @@ final class JsonCompiler {
                 SchemaLocation location, JsonNode value, Schema parent, SchemaContext context) throws Exception {
             compiled.putIfAbsent(parent.getSchemaNode(), parent);
             try {
+                SchemaLimits.checkName(String.valueOf(location.getAbsoluteIri()));
                 if (getValue().equals("uniqueItems")) return new UniqueItems(location, value, parent, context);
                 // The library would log an invalid pattern as an error of the node.
                 if (getValue().equals("pattern")) pattern(value.asText());

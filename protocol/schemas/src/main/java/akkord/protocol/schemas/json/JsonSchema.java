@@ -6,6 +6,7 @@ import akkord.protocol.schemas.ParsedSchema;
 import akkord.protocol.schemas.PayloadType;
 import akkord.protocol.schemas.SchemaLimits;
 import akkord.protocol.schemas.SchemaSource;
+import akkord.protocol.schemas.json.SubschemaReader.Graph;
 import akkord.protocol.schemas.limits.JsonInput;
 import akkord.protocol.schemas.limits.Steps;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,16 +20,16 @@ public final class JsonSchema implements ParsedSchema {
 
     private final JsonNode document;
     private final Map<String, String> references;
-    private final Subschema root;
+    private final Graph graph;
     private final JsonPayloads payloads;
     private final SchemaLimits limits;
 
     private JsonSchema(
-            JsonNode document, Map<String, String> references, Subschema root, Schema validator, SchemaLimits limits) {
+            JsonNode document, Map<String, String> references, Graph graph, Schema validator, SchemaLimits limits) {
         this.document = document;
         this.references = references;
-        this.root = root;
-        this.payloads = new JsonPayloads(validator, root, limits);
+        this.graph = graph;
+        this.payloads = new JsonPayloads(validator, graph.root(), limits);
         this.limits = limits;
     }
 
@@ -37,8 +38,8 @@ public final class JsonSchema implements ParsedSchema {
         JsonCompiler compiler = new JsonCompiler(limits);
         try {
             Schema validator = compiler.compile(document, source.references());
-            Subschema root = SubschemaReader.read(document, compiler.compiled());
-            return new JsonSchema(document, source.references(), root, validator, limits);
+            Graph graph = SubschemaReader.read(document, compiler.compiled());
+            return new JsonSchema(document, source.references(), graph, validator, limits);
         } catch (RuntimeException invalid) {
             throw JsonCompiler.refusal(invalid);
         }
@@ -63,10 +64,12 @@ public final class JsonSchema implements ParsedSchema {
     public List<Incompatibility> problemsReading(ParsedSchema writer) {
         if (!(writer instanceof JsonSchema other)) return List.of(Incompatibility.ofFormats(this, writer));
         if (document.equals(other.document) && references.equals(other.references)) return List.of();
+        if (graph.isDynamic() || other.graph.isDynamic())
+            return List.of(new Incompatibility("", "schemas with $dynamicRef or $recursiveRef cannot be compared"));
         Map<String, BoundedPattern> patterns = new HashMap<>();
         return JsonCompatibility.problems(
-                root,
-                other.root,
+                graph.root(),
+                other.graph.root(),
                 source -> patterns.computeIfAbsent(source, BoundedPattern::new),
                 new Steps(limits, 0));
     }

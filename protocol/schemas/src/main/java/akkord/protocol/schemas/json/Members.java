@@ -64,6 +64,6 @@ final class Members {
     }
 
     private static boolean evaluatesAlone(Subschema schema) {
-        return schema.inPlace().isEmpty() && schema.one("contains") == null && !JsonCompatibility.isDynamic(schema);
+        return schema.inPlace().isEmpty() && schema.one("contains") == null;
     }
 }

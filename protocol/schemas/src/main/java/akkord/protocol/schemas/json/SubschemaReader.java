@@ -20,18 +20,22 @@ final class SubschemaReader {
 
     private final Map<JsonNode, Schema> compiled;
     private final Map<JsonNode, Subschema> known = new IdentityHashMap<>();
+    private boolean isDynamic;
+
+    /** @param isDynamic whether it has a reference whose target depends on the path to it, which the graph leaves out */
+    record Graph(Subschema root, boolean isDynamic) {}
 
     private SubschemaReader(Map<JsonNode, Schema> compiled) {
         this.compiled = compiled;
     }
 
     /** @throws InvalidSchemaException if the schema is circular */
-    static Subschema read(JsonNode document, Map<JsonNode, Schema> compiled) {
+    static Graph read(JsonNode document, Map<JsonNode, Schema> compiled) {
         SubschemaReader reader = new SubschemaReader(compiled);
         Subschema root = reader.read(document);
         Set<Subschema> finite = new HashSet<>();
         for (Subschema each : reader.known.values()) checkFinite(each, new HashSet<>(), finite);
-        return root;
+        return new Graph(root, reader.isDynamic);
     }
 
     private static void checkFinite(Subschema schema, Set<Subschema> enclosing, Set<Subschema> finite) {
@@ -67,12 +71,14 @@ final class SubschemaReader {
                         "allOf",
                         ((RefValidator) validator).getSchemaRef().getSchema().getSchemaNode());
             case "allOf", "anyOf", "oneOf", "prefixItems" -> value.forEach(each -> append(schema, keyword, each));
-            case "not",
-                    "contains",
-                    "propertyNames",
-                    "additionalProperties",
-                    "unevaluatedProperties",
-                    "unevaluatedItems" -> append(schema, keyword, value);
+            case "not", "propertyNames", "additionalProperties", "unevaluatedProperties", "unevaluatedItems" ->
+                append(schema, keyword, value);
+            case "contains" -> {
+                append(schema, keyword, value);
+                for (String bound : List.of("minContains", "maxContains"))
+                    if (node.has(bound) && knows(schema, bound)) schema.values.put(bound, node.get(bound));
+            }
+            case "$dynamicRef", "$recursiveRef" -> isDynamic = true;
             case "if" -> {
                 for (String part : List.of("if", "then", "else"))
                     if (node.has(part)) append(schema, part, node.get(part));
@@ -102,15 +108,20 @@ final class SubschemaReader {
                     "minItems",
                     "maxItems",
                     "uniqueItems",
-                    "minContains",
-                    "maxContains",
                     "required",
                     "minProperties",
-                    "maxProperties",
-                    "$dynamicRef",
-                    "$recursiveRef" -> schema.values.put(keyword, value);
+                    "maxProperties" -> schema.values.put(keyword, value);
             default -> {}
         }
+    }
+
+    private static boolean knows(Subschema schema, String keyword) {
+        return schema.validator != null
+                && schema.validator
+                        .getSchemaContext()
+                        .getDialect()
+                        .getKeywords()
+                        .containsKey(keyword);
     }
 
     private static boolean isTrue(JsonNode node, String keyword) {

@@ -26,11 +26,15 @@ public final class SchemaParser {
     public ParsedSchema parse(SchemaSource source) {
         checkSize(source);
         try {
-            return switch (source.type()) {
-                case AVRO -> AvroSchema.parse(source, limits);
-                case PROTOBUF -> ProtobufSchema.parse(source, limits);
-                case JSON -> JsonSchema.parse(source, limits);
-            };
+            ParsedSchema parsed =
+                    switch (source.type()) {
+                        case AVRO -> AvroSchema.parse(source, limits);
+                        case PROTOBUF -> ProtobufSchema.parse(source, limits);
+                        case JSON -> JsonSchema.parse(source, limits);
+                    };
+            // The registry stores this form and must be able to parse it again. It can be longer than the source.
+            checkSize(new SchemaSource(source.type(), parsed.canonical(), source.references()));
+            return parsed;
         } catch (StackOverflowError tooDeep) {
             // The libraries follow references between types by recursion, which the depth of the text does not bound.
             throw new InvalidSchemaException("The schema's types refer to each other in too long a chain.");

@@ -2,6 +2,8 @@ package akkord.protocol.schemas.protobuf;
 
 import akkord.protocol.schemas.InvalidSchemaException;
 import akkord.protocol.schemas.SchemaLimits;
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
@@ -42,7 +44,7 @@ final class ProtoLinker {
             // A descriptor goes through its text, so that both forms give the same file and the stored text is known to
             // parse.
             String text = BASE64.matcher(source.strip()).matches()
-                    ? ProtoPrinter.print(build(path, descriptor(source.strip())))
+                    ? ProtoPrinter.print(build(path, descriptor(source.strip())), limits)
                     : source;
             FileDescriptor file = build(path, ProtoTextParser.parse(text, limits));
             ProtoRules.check(file);
@@ -71,9 +73,21 @@ final class ProtoLinker {
     }
 
     private FileDescriptor build(String path, FileDescriptorProto file) throws DescriptorValidationException {
+        SchemaLimits.checkName(file.getPackage());
+        checkNames(file.getPackage(), file.getMessageTypeList(), file.getEnumTypeList());
+        file.getServiceList().forEach(service -> SchemaLimits.checkName(service.getName()));
         List<FileDescriptor> imports = new ArrayList<>();
         for (String name : file.getDependencyList()) imports.add(imported(name));
         return FileDescriptor.buildFrom(file.toBuilder().setName(path).build(), imports.toArray(FileDescriptor[]::new));
+    }
+
+    private static void checkNames(String scope, List<DescriptorProto> messages, List<EnumDescriptorProto> enums) {
+        enums.forEach(type -> SchemaLimits.checkName(scope + "." + type.getName()));
+        for (DescriptorProto message : messages) {
+            String name = scope + "." + message.getName();
+            SchemaLimits.checkName(name);
+            checkNames(name, message.getNestedTypeList(), message.getEnumTypeList());
+        }
     }
 
     private FileDescriptor imported(String path) {

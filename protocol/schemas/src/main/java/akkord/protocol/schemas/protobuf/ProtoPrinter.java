@@ -1,5 +1,7 @@
 package akkord.protocol.schemas.protobuf;
 
+import akkord.protocol.schemas.InvalidSchemaException;
+import akkord.protocol.schemas.SchemaLimits;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -27,21 +29,23 @@ final class ProtoPrinter {
     private final ProtoOptions options;
     private final boolean isProto3;
     private final boolean sorts;
+    private final int charsMax;
     private int depth;
 
-    private ProtoPrinter(FileDescriptor file, boolean sorts) {
+    private ProtoPrinter(FileDescriptor file, boolean sorts, SchemaLimits limits) {
+        this.charsMax = limits.schemaBytesMax();
         this.options = new ProtoOptions(file);
         this.isProto3 = ProtoTypes.isProto3(file);
         this.sorts = sorts;
     }
 
-    static String print(FileDescriptor file) {
-        return new ProtoPrinter(file, false).file(file);
+    static String print(FileDescriptor file, SchemaLimits limits) {
+        return new ProtoPrinter(file, false, limits).file(file);
     }
 
     /** Orders fields by number, and imports, custom options, enums, reservations and services by name. */
-    static String printSorted(FileDescriptor file) {
-        return new ProtoPrinter(file, true).file(file);
+    static String printSorted(FileDescriptor file, SchemaLimits limits) {
+        return new ProtoPrinter(file, true, limits).file(file);
     }
 
     private String file(FileDescriptor file) {
@@ -232,5 +236,8 @@ final class ProtoPrinter {
 
     private void line(String content) {
         text.append("  ".repeat(depth)).append(content).append('\n');
+        if (text.length() > charsMax)
+            throw new InvalidSchemaException("The Protobuf schema is too large when its types have their full names; "
+                    + SchemaLimits.limit("max-schema-size", charsMax) + ".");
     }
 }

@@ -56,6 +56,8 @@ final class ProtoTextParser {
     private static final Comparator<Location> IN_TEXT =
             Comparator.comparingInt(Location::getLine).thenComparingInt(Location::getColumn);
 
+    private static final int TOP_LEVEL_BLOCKS_MAX = 5000;
+
     private final boolean isProto3;
 
     private ProtoTextParser(boolean isProto3) {
@@ -63,16 +65,17 @@ final class ProtoTextParser {
     }
 
     static FileDescriptorProto parse(String text, SchemaLimits limits) {
-        checkDepth(text, limits.schemaDepthMax());
+        checkBrackets(text, limits.schemaDepthMax());
         ProtoFileElement file = ProtoParser.Companion.parse(Location.get(""), text);
         if (file.getSyntax() == null && file.getTypes().isEmpty() && file.getPackageName() == null)
             throw new InvalidSchemaException("The Protobuf schema is empty.");
         return new ProtoTextParser(file.getSyntax() == Syntax.PROTO_3).file(file);
     }
 
-    /** Wire's parser recurses for each bracket. */
-    private static void checkDepth(String text, int depthMax) {
+    /** Wire's parser recurses for each bracket, and compares each top-level type with all earlier ones. */
+    private static void checkBrackets(String text, int depthMax) {
         int depth = 0;
+        int blocks = 0;
         for (int at = 0; at < text.length(); at++) {
             char next = text.charAt(at);
             if (next == '"' || next == '\'') {
@@ -83,6 +86,9 @@ final class ProtoTextParser {
                 if (at < 0) return;
                 at += end.length() - 1;
             } else if (next == '}' || next == ']' || next == '>') depth--;
+            else if (next == '{' && depth == 0 && ++blocks > TOP_LEVEL_BLOCKS_MAX)
+                throw new InvalidSchemaException(
+                        "The Protobuf schema has more than " + TOP_LEVEL_BLOCKS_MAX + " top-level declarations.");
             else if ((next == '{' || next == '[' || next == '<') && ++depth > depthMax)
                 throw new InvalidSchemaException("The Protobuf schema is nested too deeply; "
                         + SchemaLimits.limit("max-schema-depth", depthMax) + ".");

@@ -35,12 +35,12 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public String canonical() {
-        return ProtoPrinter.print(file);
+        return ProtoPrinter.print(file, context.limits());
     }
 
     @Override
     public String normalized() {
-        return ProtoPrinter.printSorted(file);
+        return ProtoPrinter.printSorted(file, context.limits());
     }
 
     @Override

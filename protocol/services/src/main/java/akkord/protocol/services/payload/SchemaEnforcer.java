@@ -121,7 +121,7 @@ public final class SchemaEnforcer implements BatchValidator {
 
         private @Nullable RecordFault next(
                 @Nullable ByteString key, @Nullable ByteString value, List<RecordHeader> headers) {
-            if (passed % 16 == 15) session.requireTime(ErrorCode.INVALID_RECORD, "checking the records");
+            if (passed % 4 == 3) session.requireTime(ErrorCode.INVALID_RECORD, "checking the records");
             String fault = keys.fault(key, headers);
             if (fault == null) fault = values.fault(value, headers);
             if (fault != null) return new RecordFault(passed, fault);

@@ -10,6 +10,7 @@ import akkord.protocol.schemas.InvalidPayloadException;
 import akkord.protocol.schemas.InvalidSchemaException;
 import akkord.protocol.schemas.ParsedSchema;
 import akkord.protocol.schemas.SchemaSource;
+import akkord.protocol.schemas.limits.Steps;
 import akkord.protocol.schemas.wire.SchemaId;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +46,8 @@ final class SchemaSession {
     private final Map<String, CompletableFuture<Optional<ResolvedSchema>>> latest = new HashMap<>();
     private final Map<Membership, CompletableFuture<Boolean>> memberships = new HashMap<>();
     private final Map<Integer, CompletableFuture<List<SubjectVersion>>> versions = new HashMap<>();
-    private long startNanos = System.nanoTime();
+    private long startNanos;
+    private long startCpuNanos;
 
     SchemaSession(PayloadContext context) {
         this.context = context;
@@ -86,12 +88,16 @@ final class SchemaSession {
         }
     }
 
+    /** On the thread that does the work. */
     void restartClock() {
         startNanos = System.nanoTime();
+        startCpuNanos = Steps.threadCpuNanos();
     }
 
+    /** By CPU time, so that a pause of the node refuses no record. The cheaper clock is read first. */
     boolean isOutOfTime() {
-        return System.nanoTime() - startNanos > context.timeMax().toNanos();
+        long nanosMax = context.timeMax().toNanos();
+        return System.nanoTime() - startNanos > nanosMax && Steps.threadCpuNanos() - startCpuNanos > nanosMax;
     }
 
     /** Each payload has a limit of steps, but a batch can hold thousands that come close to it. */
@@ -99,7 +105,8 @@ final class SchemaSession {
         if (isOutOfTime())
             throw new RefusedException(
                     code,
-                    work + " takes longer than " + context.timeMax().toMillis() + " ms (akkord.payloads.time-max)");
+                    work + " takes more than " + context.timeMax().toMillis()
+                            + " ms of CPU time (akkord.payloads.time-max)");
     }
 
     Optional<ResolvedSchema> find(SchemaId id) {
