@@ -26,6 +26,8 @@ import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.ProducerHandlerFactory;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryHandlerFactory;
+import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.RelayHandlerFactory;
 import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.SchemasHandlerFactory;
 import akkord.protocol.grpc.v1.Security;
@@ -59,8 +61,9 @@ final class GrpcServices {
             new ServiceRow<>(Health.description, Health.class, HealthHandlerFactory::create));
 
     /** Called only by other nodes. */
-    static final ServiceRow<Peers> PEERS =
-            new ServiceRow<>(Peers.description, Peers.class, PeersHandlerFactory::create);
+    static final List<ServiceRow<?>> BETWEEN_NODES = List.of(
+            new ServiceRow<>(Peers.description, Peers.class, PeersHandlerFactory::create),
+            new ServiceRow<>(Relay.description, Relay.class, RelayHandlerFactory::create));
 
     private GrpcServices() {}
 }
