@@ -22,9 +22,13 @@ import java.util.Set;
 /** Creates topics: names, counts, replicas and settings as Kafka checks them. */
 final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicResults> {
 
-    /** Kafka's own topics; Akkord keeps what they hold in its journal. */
-    private static final Set<String> RESERVED =
-            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata");
+    /** Kafka's own topics, whose contents Akkord keeps in its journal, and Akkord's own. */
+    private static final Set<String> RESERVED = Set.of(
+            "__consumer_offsets",
+            "__transaction_state",
+            "__share_group_state",
+            "__cluster_metadata",
+            TopicName.LIVE_QUERIES);
 
     private final ControllerRules rules;
 

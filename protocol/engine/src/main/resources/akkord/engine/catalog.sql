@@ -36,7 +36,8 @@ CREATE TEMP VIEW pg_type AS
         if(is_array, 0, array_oid) AS typarray, if(is_array, 'array_in', name || 'in') AS typinput,
         if(is_array, 'array_recv', name || 'recv') AS typreceive, false AS typnotnull, 0::BIGINT AS typbasetype, -1 AS typtypmod,
         0 AS typndims, 0::BIGINT AS typcollation, NULL::VARCHAR AS typdefault
-    FROM akkord_types AS base, (VALUES (false), (true)) AS kinds(is_array);
+    -- JDBC takes the longest identifier from the type `name`.
+    FROM (FROM akkord_types UNION ALL SELECT 19, 'name', 'name', 1003, 256) AS base, (VALUES (false), (true)) AS kinds(is_array);
 CREATE TEMP VIEW pg_database AS
     SELECT 1::BIGINT AS oid, 'akkord' AS datname, 10::BIGINT AS datdba, 6 AS encoding, 'c' AS datlocprovider, false AS datistemplate,
         true AS datallowconn, -1 AS datconnlimit, 0::BIGINT AS dattablespace, 'C' AS datcollate, 'C' AS datctype,

@@ -10,6 +10,9 @@ public final class TopicName {
     /** Leaves room, in a folder's name of at most 255, for a partition number. */
     public static final int CHARS_MAX = 249;
 
+    /** The internal topic of named live queries. Its records say with whose rights a query runs, so no ACL opens it. */
+    public static final String LIVE_QUERIES = "__live_queries";
+
     private TopicName() {}
 
     /** Why {@code name} is no topic name: INVALID_TOPIC_EXCEPTION. */

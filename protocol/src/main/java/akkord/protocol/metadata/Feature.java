@@ -23,6 +23,7 @@ public enum Feature {
     QUEUES(4, "durable queues"),
     RELAYED_READS(4, "reserving memory before records of another node arrive"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
+    LIVE_QUERIES(4, "named live queries"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 
     private final int level;

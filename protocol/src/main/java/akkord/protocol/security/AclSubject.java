@@ -1,5 +1,6 @@
 package akkord.protocol.security;
 
+import akkord.protocol.config.TopicName;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,6 +17,7 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
 
     /** No ACL of the resource denies it, and one allows it. */
     public boolean may(Operation operation, Resource resource, Acls acls) {
+        if (resource.type() == ResourceType.TOPIC && resource.name().equals(TopicName.LIVE_QUERIES)) return false;
         List<ResourcePattern> patterns = acls.patternsOf(resource);
         if (patterns.isEmpty()) return allowedWithoutAcls;
         boolean allowed = false;

@@ -49,6 +49,14 @@ public final class ImageCache implements MetadataCache {
                 .whenComplete((found, timeout) -> waiting.remove(waiter));
     }
 
+    /** Runs the action, which must not block, when an image first meets the condition. */
+    public void once(Predicate<MetadataImage> condition, Runnable action) {
+        Waiter waiter = new Waiter(condition, new CompletableFuture<>());
+        waiter.result.thenRun(() -> waiting.remove(waiter)).thenRun(action);
+        waiting.add(waiter);
+        waiter.offer(image);
+    }
+
     /** Set once, when the node has an actor system. */
     public void useServingCheck(ServingCheck check) {
         otherNodes = check;

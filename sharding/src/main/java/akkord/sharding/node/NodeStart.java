@@ -15,6 +15,7 @@ import akkord.persistence.journal.JournalUnavailableException;
 import akkord.persistence.log.KeyFilters;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
+import akkord.protocol.config.TopicName;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.memory.MemoryMetrics;
@@ -24,6 +25,7 @@ import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authorization.AclAuthorizer;
@@ -39,6 +41,7 @@ import akkord.sharding.balance.BalancerHost;
 import akkord.sharding.data.DataFolders;
 import akkord.sharding.data.RememberedNodes;
 import akkord.sharding.event.ClusterLog;
+import akkord.sharding.live.LiveQuerySharding;
 import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.metadata.ServingCheck;
@@ -192,6 +195,8 @@ final class NodeStart {
         portsOpen.set(true);
         for (Door.Open door : open) planes.membership().whenAddressIsLeft(door::disconnect);
         startMetrics(checked, planes, doors.services().join(), open);
+        startLiveQueriesWhenCreated(
+                checked.cache(), planes.actors(), doors.services().join());
         return new Node(settings, checked.addresses(), checked.data(), planes.actors());
     }
 
@@ -377,6 +382,14 @@ final class NodeStart {
         planes.groups().startSoon(portsOpen);
         planes.features().registered(checked.data(), image);
         planes.features().once(Feature.TRANSACTIONS, () -> planes.transactions().startSoon(portsOpen));
+    }
+
+    private static void startLiveQueriesWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeServices services) {
+        cache.once(
+                image -> image.topic(TopicName.LIVE_QUERIES)
+                        .filter(TopicImage::internal)
+                        .isPresent(),
+                () -> BESIDE.execute(() -> LiveQuerySharding.start(actors, services.liveQueries())));
     }
 
     private void openPartitions(Checked checked, Planes planes, MetadataImage image) {

@@ -4,6 +4,7 @@ import akkord.protocol.engine.duckdb.Database;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.ResultRows;
 import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.live.LiveQuery;
 import akkord.protocol.engine.plan.Plan;
 import akkord.protocol.engine.plan.Planner;
 import akkord.protocol.engine.topic.Topics;
@@ -44,7 +45,9 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
             link.onCancel(duck::interrupt);
             Planner planner = new Planner(duck, topics, statement, setup.getVersion());
             try {
-                return query(duck, topics, planner.plan());
+                if (!statement.hasLive()) return query(duck, topics, planner.plan());
+                new LiveQuery(duck, link, planner, statement, setup.getRowBytesMax()).run();
+                return 0;
             } catch (DuckSession.Failed failed) {
                 throw planner.explain(failed);
             }

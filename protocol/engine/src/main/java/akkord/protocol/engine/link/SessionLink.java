@@ -89,6 +89,16 @@ public final class SessionLink {
         finish(SqlResponse.newBuilder().setProgress(progress));
     }
 
+    /** Waits before a retry. */
+    public synchronized void pause(long millis) {
+        try {
+            checkNotCancelled();
+            wait(millis);
+        } catch (InterruptedException unexpected) {
+            throw new IllegalStateException(unexpected);
+        }
+    }
+
     public synchronized int newCallId() {
         return ++lastCall;
     }
@@ -122,6 +132,8 @@ public final class SessionLink {
     }
 
     public static SqlFailure failure(Failure refusal) {
+        if (refusal.getReason().equals("RECORD_LIST_TOO_LARGE"))
+            return new SqlFailure(SqlState.PROGRAM_LIMIT_EXCEEDED, refusal.getMessage());
         if (refusal.getReason().equals("INVALID_TOPIC_EXCEPTION"))
             return new SqlFailure(SqlState.UNDEFINED_TABLE, refusal.getMessage());
         SqlState state =

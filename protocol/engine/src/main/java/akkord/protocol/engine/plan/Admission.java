@@ -32,6 +32,11 @@ final class Admission {
     static void checkStart(String statement) {
         Tokens tokens = new Tokens(statement);
         Token first = tokens.peek(0);
+        for (int i = 0; tokens.peek(i).kind() != Token.Kind.END; i++)
+            if (tokens.peek(i).isAny("as", "materialized")
+                    && tokens.peek(i + 1).is("(")
+                    && tokens.peek(i + 2).isAny("insert", "update", "delete", "merge")
+                    && tokens.peek(i + 3).isName()) throw readOnly().at(tokens.position(tokens.peek(i + 2)));
         if (first.isAny("select", "with", "values", "table", "from", "(")) return;
         if (first.kind() == Token.Kind.WORD && WRITING.contains(first.name()))
             throw readOnly().at(tokens.position(first));
@@ -61,6 +66,6 @@ final class Admission {
 
     static SqlFailure readOnly() {
         return new SqlFailure(SqlState.READ_ONLY_SQL_TRANSACTION, "SQL only reads topics")
-                .withHint("Write records with a producer.");
+                .withHint("Write records with a producer, or with CREATE LIVE QUERY.");
     }
 }

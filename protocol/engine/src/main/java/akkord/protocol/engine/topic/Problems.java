@@ -31,6 +31,17 @@ public final class Problems {
         if (records > 0) counts.computeIfAbsent(what, added -> new Count()).records += records;
     }
 
+    public synchronized void addAll(Problems other) {
+        other.counts.forEach((what, count) -> {
+            Count own = counts.putIfAbsent(what, count);
+            if (own != null) own.records += count.records;
+        });
+    }
+
+    public synchronized void clear() {
+        counts.clear();
+    }
+
     /** For a topic that was scanned twice, where a record must count once. */
     synchronized void keepLarger(Problems other) {
         other.counts.forEach((what, count) -> counts.merge(what, count, (a, b) -> a.records >= b.records ? a : b));

@@ -11,6 +11,8 @@ import akkord.protocol.grpc.v1.SqlNotice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -112,6 +114,12 @@ public final class TopicSnapshot {
                 estimate,
                 counted -> new QueryCursor(link, name(), part, range, scans, counted),
                 this::newProblems);
+    }
+
+    /** For records beyond this snapshot. */
+    public RecordRows rows(
+            TopicTable table, long estimate, Function<Problems, RecordCursor> records, Supplier<Problems> counts) {
+        return new RecordRows(table, estimate, records, counts);
     }
 
     /** Counts that are reported with the statement's result. */

@@ -5,13 +5,16 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.grpc.v1.Sql;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.access.Login;
 import akkord.protocol.services.sql.SqlContext;
 import akkord.protocol.services.sql.SqlService;
 import akkord.protocol.services.sql.process.EnginePool;
+import akkord.protocol.services.topic.TopicCreation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the SQL service for the first statement, so that a node without SQL loads none of it. Any thread. */
@@ -21,11 +24,20 @@ final class LazySql {
 
     private final ActorSystem<?> system;
     private final DoorContext context;
+    private final TopicCreation creation;
+    private final Function<Login, CallerServices> services;
     private final Path folder;
     private @Nullable SqlService service;
     private boolean isClosed;
 
-    LazySql(ActorSystem<?> system, DoorContext context) {
+    /** @param services the guarded services for a login */
+    LazySql(
+            ActorSystem<?> system,
+            DoorContext context,
+            TopicCreation creation,
+            Function<Login, CallerServices> services) {
+        this.creation = creation;
+        this.services = services;
         this.system = system;
         this.context = context;
         // beside the logs in the node's own data folder
@@ -38,13 +50,16 @@ final class LazySql {
         return request -> service().of(caller).execute(request);
     }
 
-    private synchronized SqlService service() {
+    synchronized SqlService service() {
         if (service != null) return service;
         SqlService created = new SqlService(new SqlContext(
                 system,
                 context.metadata(),
                 context.leaders(),
                 context.security().authorizer(),
+                creation,
+                services,
+                context.nodeId(),
                 folder,
                 context.version()));
         if (isClosed) created.close();

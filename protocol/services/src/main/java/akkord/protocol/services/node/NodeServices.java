@@ -76,6 +76,7 @@ import akkord.protocol.services.relay.LeaderReads;
 import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.security.SecurityService;
+import akkord.protocol.services.sql.live.NamedQueries;
 import akkord.protocol.services.topic.TopicContext;
 import akkord.protocol.services.topic.TopicCreation;
 import akkord.protocol.services.topic.TopicsService;
@@ -104,6 +105,7 @@ public final class NodeServices {
 
     private final ActorSystem<?> system;
     private final DoorSecurity security;
+    private final LazySql sql;
     private final Logins logins;
     private final GuardedServices guarded;
     private final Clients clients;
@@ -130,7 +132,7 @@ public final class NodeServices {
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
         monitor = monitor(system, context, groups);
-        LazySql sql = new LazySql(system, context);
+        sql = new LazySql(system, context, creation, this::client);
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
@@ -216,6 +218,11 @@ public final class NodeServices {
 
     public List<WebSocketEndpoint> webSockets() {
         return List.copyOf(webSockets);
+    }
+
+    /** Checks no rights. Creates the SQL service. */
+    public NamedQueries liveQueries() {
+        return sql.service().named();
     }
 
     public HealthService health() {

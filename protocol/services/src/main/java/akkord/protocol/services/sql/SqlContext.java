@@ -5,8 +5,12 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Authorizer;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Rights;
+import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.access.Login;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.topic.TopicCreation;
 import java.nio.file.Path;
+import java.util.function.Function;
 
 /**
  * The parts of a node that SQL needs.
@@ -19,6 +23,9 @@ public record SqlContext(
         MetadataCache metadata,
         LocalLeaders leaders,
         Authorizer authorizer,
+        TopicCreation creation,
+        Function<Login, CallerServices> services,
+        int nodeId,
         Path folder,
         String version) {
 

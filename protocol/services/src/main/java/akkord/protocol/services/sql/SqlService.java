@@ -2,6 +2,7 @@ package akkord.protocol.services.sql;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.v1.Sql;
@@ -10,6 +11,10 @@ import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.security.Caller;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.access.Login;
+import akkord.protocol.services.sql.live.LiveContext;
+import akkord.protocol.services.sql.live.LiveStatement;
+import akkord.protocol.services.sql.live.NamedQueries;
 import akkord.protocol.services.sql.process.EngineCommand;
 import akkord.protocol.services.sql.process.EnginePool;
 import akkord.protocol.services.sql.process.EngineStatement;
@@ -19,13 +24,19 @@ import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The gRPC service {@code Sql}. A node creates it for the first statement. Any thread. */
 public final class SqlService {
 
     /** The SQL name of a caller that has not logged in. */
     private static final String DEFAULT_USER = "akkord";
+
+    /** For the quotas of named live queries. */
+    private static final String LIVE_CLIENT_ID = "akkord-live-query";
 
     /** The heap that a decoded field summary takes besides its name. */
     private static final int FIELD_BYTES = 150;
@@ -34,17 +45,46 @@ public final class SqlService {
     private final SqlSettings settings;
     private final EnginePool queries;
 
+    /** Apart from the named queries, whose process a client's statement should not get killed. */
+    private final EnginePool subscriptions;
+
+    private final EnginePool namedPool;
+    private final NamedQueries named;
+
     /** Kept here because engine processes come and go. */
     private final Cache<String, TopicColumns> columns;
 
     public SqlService(SqlContext context) {
         this.context = context;
         settings = SqlSettings.from(context.system().settings().config());
-        queries = new EnginePool(
-                context.system(),
-                new EngineCommand(settings, context.version()),
-                context.folder().resolve("query"),
+        queries = pool(
+                "query",
+                settings.niceness(),
                 new EnginePool.Size(settings.runningMax(), 1, settings.waitingMax(), "akkord.sql.running-max"));
+        subscriptions = pool(
+                "subscriptions",
+                0,
+                new EnginePool.Size(
+                        1,
+                        settings.live().subscriptionsMax(),
+                        settings.waitingMax(),
+                        "akkord.sql.live.subscriptions-max"));
+        // A query that is started again may find its earlier run still there.
+        namedPool = pool(
+                "named",
+                0,
+                new EnginePool.Size(
+                        1, settings.live().namedMax(), settings.live().namedMax(), "akkord.sql.live.named-max"));
+        named = new NamedQueries(new LiveContext(
+                context.system(),
+                context.nodeId(),
+                context.metadata(),
+                context.creation(),
+                settings,
+                context::rights,
+                caller -> context.services().apply(Login.permanent(caller, LIVE_CLIENT_ID)),
+                (caller, statement) -> run(queries, caller, statement),
+                (caller, statement) -> run(namedPool, caller, statement)));
         columns = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .maximumWeight(settings.rememberedColumnsBytesMax())
@@ -67,12 +107,26 @@ public final class SqlService {
 
     /** Ends all statements, and completes when no engine process is left. */
     public CompletionStage<?> close() {
-        return queries.close();
+        named.close();
+        return CompletableFuture.allOf(Stream.of(queries, subscriptions, namedPool)
+                .map(pool -> pool.close().toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    public NamedQueries named() {
+        return named;
+    }
+
+    private EnginePool pool(String name, int niceness, EnginePool.Size size) {
+        return new EnginePool(
+                context.system(),
+                new EngineCommand(settings, niceness, context.version()),
+                context.folder().resolve(name),
+                size);
     }
 
     private void check(SqlRequest request) {
-        if (!settings.enabled())
-            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "SQL is turned off on this node (akkord.sql.enabled)");
+        checkEnabled();
         if (request.getSerializedSize() > settings.statementBytesMax())
             throw new SqlFailure(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
@@ -80,13 +134,35 @@ public final class SqlService {
                             + settings.statementBytesMax() + " (akkord.sql.statement-size-max)");
     }
 
+    private void checkEnabled() {
+        if (!settings.enabled())
+            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "SQL is turned off on this node (akkord.sql.enabled)");
+    }
+
     private Source<SqlResponse, NotUsed> execute(CallerServices caller, SqlRequest request) {
+        Optional<LiveStatement> live =
+                LiveStatement.parse(request.getStatement(), settings.live().lateness());
+        if (live.isEmpty())
+            return run(queries, caller, RunStatement.newBuilder().setRequest(request))
+                    .map(FromEngine::getResponse);
+        if (!(live.get() instanceof LiveStatement.Subscribe subscribe))
+            return named.execute(live.get(), request, caller);
+        RunStatement.Builder statement = RunStatement.newBuilder()
+                .setRequest(request.toBuilder().setStatement(subscribe.select()))
+                .setLive(subscribe.options());
+        return run(subscriptions, caller, statement)
+                .filter(FromEngine::hasResponse)
+                .map(FromEngine::getResponse);
+    }
+
+    private Source<FromEngine, NotUsed> run(EnginePool pool, CallerServices caller, RunStatement.Builder statement) {
+        checkEnabled();
         Caller who = caller.caller();
-        RunStatement run = RunStatement.newBuilder()
-                .setRequest(request)
-                .setUser(who.principal().equals(Caller.ANONYMOUS) ? DEFAULT_USER : who.name())
-                .build();
+        statement.setUser(who.principal().equals(Caller.ANONYMOUS) ? DEFAULT_USER : who.name());
         return EngineStatement.source(
-                queries, run, () -> new TopicReads(context, caller, columns), NodeMemory.of(context.system()));
+                pool,
+                statement.build(),
+                () -> new TopicReads(context, caller, columns),
+                NodeMemory.of(context.system()));
     }
 }

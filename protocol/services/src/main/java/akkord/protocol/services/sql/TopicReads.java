@@ -122,8 +122,10 @@ final class TopicReads implements EngineCalls {
             TopicState.Builder state = TopicState.newBuilder().setName(name).setColumns(known);
             for (TopicPartition partition : partitions) {
                 TopicCalls.Bounds span = Objects.requireNonNull(bounds.get(partition));
-                state.addPartitions(
-                        OffsetSpan.newBuilder().setFrom(span.start()).setBelow(span.end()));
+                state.addPartitions(OffsetSpan.newBuilder()
+                        .setFrom(span.start())
+                        .setBelow(span.end())
+                        .setHasOpenTransaction(span.end() < span.highWatermark()));
             }
             return state.build();
         });

@@ -60,12 +60,21 @@ public final class TopicCreation {
 
     /** @param partitions -1 for the default */
     public CompletionStage<TopicImage> orExisting(String name, int partitions, Map<String, String> config) {
-        return create(new NewTopic(name, partitions, -1, List.of(), config, false), false)
-                .thenCompose(result -> {
-                    Refusal why = result.why();
-                    if (why != null && why.code() != ErrorCode.TOPIC_ALREADY_EXISTS) throw new RefusedException(why);
-                    return serving(name, result.version());
-                });
+        return orExisting(new NewTopic(name, partitions, -1, List.of(), config, false));
+    }
+
+    /** As {@link #orExisting}, for a topic that the cluster keeps for itself. */
+    public CompletionStage<TopicImage> internal(String name, int partitions, Map<String, String> config) {
+        return orExisting(new NewTopic(name, partitions, -1, List.of(), config, true));
+    }
+
+    private CompletionStage<TopicImage> orExisting(NewTopic topic) {
+        String name = topic.name();
+        return create(topic, false).thenCompose(result -> {
+            Refusal why = result.why();
+            if (why != null && why.code() != ErrorCode.TOPIC_ALREADY_EXISTS) throw new RefusedException(why);
+            return serving(name, result.version());
+        });
     }
 
     /**

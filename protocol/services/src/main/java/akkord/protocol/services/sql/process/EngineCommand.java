@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param version of Akkord
  */
-public record EngineCommand(SqlSettings settings, String version) {
+public record EngineCommand(SqlSettings settings, int niceness, String version) {
 
     private static final String MAIN_CLASS = "akkord.protocol.engine.EngineMain";
 
@@ -24,16 +24,17 @@ public record EngineCommand(SqlSettings settings, String version) {
 
     ProcessBuilder process(Path folder) {
         List<String> command = new ArrayList<>();
-        if (settings.niceness() > 0 && Files.isExecutable(NICE))
-            command.addAll(List.of(NICE.toString(), "-n", Integer.toString(settings.niceness())));
+        if (niceness > 0 && Files.isExecutable(NICE))
+            command.addAll(List.of(NICE.toString(), "-n", Integer.toString(niceness)));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // First, so that a list of processes shows which one it is.
+        command.add("-Djava.io.tmpdir=" + folder);
         command.addAll(
                 List.of("-cp", classPath(), "-Xms32m", "-Xmn16m", "-Xmx" + settings.memoryBytesMax() / 4 / 1024 + "k"));
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-Xss8m", "-Xshare:auto"));
         // Standard output carries the messages, and all files go into the folder.
         command.addAll(List.of("-Xlog:disable", "-XX:+DisplayVMOutputToStderr", "-XX:-UsePerfData"));
         command.addAll(List.of("-XX:-CreateCoredumpOnCrash", "-XX:+SuppressFatalErrorMessage"));
-        command.add("-Djava.io.tmpdir=" + folder);
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(EngineCommand::isInherited)
                 .forEach(command::add);

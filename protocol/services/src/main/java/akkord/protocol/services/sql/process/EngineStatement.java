@@ -38,8 +38,8 @@ public final class EngineStatement implements EngineProcess.Session {
     private final RunStatement run;
     private final EngineCalls calls;
     private final MemoryAccount memory;
-    private final Deque<SqlResponse> responses = new ArrayDeque<>();
-    private @Nullable CompletableFuture<Optional<SqlResponse>> pull;
+    private final Deque<FromEngine> responses = new ArrayDeque<>();
+    private @Nullable CompletableFuture<Optional<FromEngine>> pull;
     private @Nullable CompletableFuture<EngineProcess> turn;
 
     /** Set while the statement runs. */
@@ -51,6 +51,9 @@ public final class EngineStatement implements EngineProcess.Session {
     /** Whether the last response is queued or delivered. The process may still be working. */
     private boolean isAnswered;
 
+    /** Whether the process has sent anything since the time limit was last checked. */
+    private boolean hasProgressed;
+
     private EngineStatement(EnginePool pool, RunStatement run, EngineCalls calls, MemoryBudget budget) {
         this.pool = pool;
         this.run = run;
@@ -59,7 +62,7 @@ public final class EngineStatement implements EngineProcess.Session {
     }
 
     /** Each run of the source runs the statement. It never fails: its last element is {@code done} or {@code error}. */
-    public static Source<SqlResponse, NotUsed> source(
+    public static Source<FromEngine, NotUsed> source(
             EnginePool pool, RunStatement run, Supplier<EngineCalls> calls, MemoryBudget budget) {
         return Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(new EngineStatement(pool, run, calls.get(), budget).start()),
@@ -98,31 +101,39 @@ public final class EngineStatement implements EngineProcess.Session {
         Duration asked =
                 Duration.ofMillis(Integer.toUnsignedLong(run.getRequest().getTimeoutMs()));
         Duration timeMax = pool.settings().timeMax();
-        boolean isAsked = !asked.isZero() && asked.compareTo(timeMax) < 0;
+        boolean isAsked = !asked.isZero() && (run.hasLive() || asked.compareTo(timeMax) < 0);
         Duration limit = isAsked ? asked : timeMax;
         String message = "canceling statement due to statement timeout of " + limit.toMillis() + " ms"
                 + (isAsked ? "" : " (akkord.sql.time-max)");
-        timer = pool.schedule(limit, () -> stop(new SqlFailure(SqlState.QUERY_CANCELED, message)));
+        hasProgressed = false;
+        timer = pool.schedule(limit, () -> timeIsUp(run.hasLive() && !isAsked, message));
+    }
+
+    /** @param limitsEachStep a live query ends only if one step, or its client, takes that long */
+    private synchronized void timeIsUp(boolean limitsEachStep, String message) {
+        if (process == null || isAnswered) return;
+        if (limitsEachStep && hasProgressed) limitTime();
+        else stop(new SqlFailure(SqlState.QUERY_CANCELED, message));
     }
 
     @Override
     public synchronized void received(FromEngine message) {
         EngineProcess running = process;
         if (running == null) return;
+        hasProgressed = true;
         if (message.hasCall()) {
             ToEngine.Builder reply = message();
             if (!isAnswered) calls.answer(message.getCall(), result -> running.send(reply.setResult(result)));
             return;
         }
-        SqlResponse response = message.getResponse();
-        if (isLast(response)) leaveProcess();
-        queue(response);
+        if (isLast(message)) leaveProcess();
+        queue(message);
     }
 
     @Override
     public synchronized void lost(SqlFailure why) {
         leaveProcess();
-        queue(SqlErrors.response(why));
+        queue(FromEngine.newBuilder().setResponse(SqlErrors.response(why)).build());
     }
 
     private void leaveProcess() {
@@ -137,7 +148,7 @@ public final class EngineStatement implements EngineProcess.Session {
 
     private synchronized void stop(SqlFailure why) {
         if (isAnswered) return;
-        queue(SqlErrors.response(why));
+        queue(FromEngine.newBuilder().setResponse(SqlErrors.response(why)).build());
         if (turn != null) turn.cancel(false);
         EngineProcess running = process;
         if (running == null) return;
@@ -154,7 +165,7 @@ public final class EngineStatement implements EngineProcess.Session {
                     "the SQL engine's process was killed, because a statement in it did not stop"));
     }
 
-    private void queue(SqlResponse response) {
+    private void queue(FromEngine response) {
         if (isAnswered) return;
         if (!memory.addUnlessOverdrawn(weight(response))) {
             stop(new SqlFailure(SqlState.OUT_OF_MEMORY, MemoryAccount.EXHAUSTED));
@@ -165,8 +176,8 @@ public final class EngineStatement implements EngineProcess.Session {
         deliver();
     }
 
-    private synchronized CompletionStage<Optional<SqlResponse>> next() {
-        CompletableFuture<Optional<SqlResponse>> next = new CompletableFuture<>();
+    private synchronized CompletionStage<Optional<FromEngine>> next() {
+        CompletableFuture<Optional<FromEngine>> next = new CompletableFuture<>();
         pull = next;
         // The client has taken the previous response.
         memory.set(responses.stream().mapToLong(EngineStatement::weight).sum());
@@ -175,7 +186,7 @@ public final class EngineStatement implements EngineProcess.Session {
     }
 
     private void deliver() {
-        CompletableFuture<Optional<SqlResponse>> waiting = pull;
+        CompletableFuture<Optional<FromEngine>> waiting = pull;
         if (waiting == null || (responses.isEmpty() && !isAnswered)) return;
         pull = null;
         if (process != null && !isAnswered) process.send(message().setDemand(1));
@@ -193,11 +204,12 @@ public final class EngineStatement implements EngineProcess.Session {
         return ToEngine.newBuilder().setSession(number);
     }
 
-    private static boolean isLast(SqlResponse response) {
-        return response.hasDone() || response.hasError();
+    private static boolean isLast(FromEngine message) {
+        return message.getResponse().hasDone() || message.getResponse().hasError();
     }
 
-    private static long weight(SqlResponse response) {
+    private static long weight(FromEngine message) {
+        SqlResponse response = message.getResponse();
         int rows = response.getRows().getRowsCount();
         if (rows == 0) return 0;
         return response.getSerializedSize()

@@ -20,7 +20,10 @@ public record SqlSettings(
         int rowBytesMax,
         int columnsMax,
         long discoveryRecordsMax,
-        long rememberedColumnsBytesMax) {
+        long rememberedColumnsBytesMax,
+        Live live) {
+
+    public record Live(int subscriptionsMax, int namedMax, Duration lateness, Duration retryBackoffMax) {}
 
     public static SqlSettings from(Config root) {
         Config sql = root.getConfig("akkord.sql");
@@ -41,6 +44,11 @@ public record SqlSettings(
                 Math.toIntExact(sql.getBytes("row-size-max")),
                 sql.getInt("columns-max"),
                 sql.getLong("discovery-records-max"),
-                sql.getBytes("remembered-columns-size-max"));
+                sql.getBytes("remembered-columns-size-max"),
+                new Live(
+                        sql.getInt("live.subscriptions-max"),
+                        sql.getInt("live.named-max"),
+                        sql.getDuration("live.lateness"),
+                        sql.getDuration("live.retry-backoff-max")));
     }
 }

@@ -1,0 +1,96 @@
+package akkord.protocol.engine.live;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.topic.Problems;
+import akkord.protocol.engine.topic.RecordCursor;
+import akkord.protocol.engine.topic.TopicSnapshot;
+import akkord.protocol.engine.topic.TopicTable;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** A temporary table that holds the present batch of a topic's records, parsed once. */
+final class BatchTable {
+
+    /** A batch has a new field, or a value that widens a column. The query must be planned again. */
+    static final class ColumnsChanged extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        ColumnsChanged() {
+            super(null, null, false, false);
+        }
+    }
+
+    private static final long TYPICAL_ROWS = 10_000;
+
+    private final DuckSession duck;
+    private final TopicSnapshot topic;
+    private final TopicTable table;
+    private final String name;
+    private final String select;
+    private List<PartitionRecords> batch = List.of();
+    private Problems problems;
+
+    /** @param shape turns the query for the wanted columns into that for the table */
+    BatchTable(
+            DuckSession duck,
+            TopicSnapshot topic,
+            TopicTable table,
+            String name,
+            Predicate<String> columns,
+            UnaryOperator<String> shape) {
+        this.duck = duck;
+        this.topic = topic;
+        this.table = table;
+        this.name = name;
+        problems = new Problems(topic.name());
+        select = shape.apply(table.select(
+                duck.register(topic.rows(table, TYPICAL_ROWS, counted -> new Cursor(batch), () -> problems)), columns));
+        load(List.of());
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Returns the values that did not fit. @throws ColumnsChanged before any row is used */
+    Problems load(List<PartitionRecords> records) {
+        batch = records;
+        problems = new Problems(topic.name());
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + select);
+        batch = List.of();
+        if (problems.records() == 0) return problems;
+        for (PartitionRecords partition : records) partition.getRecordsList().forEach(topic.survey()::add);
+        if (!topic.table().equals(table)) throw new ColumnsChanged();
+        return problems;
+    }
+
+    private static final class Cursor implements RecordCursor {
+        private final List<PartitionRecords> batch;
+        private int part;
+        private int next;
+
+        Cursor(List<PartitionRecords> batch) {
+            this.batch = batch;
+        }
+
+        @Override
+        public @Nullable FetchedRecord next() {
+            for (; part < batch.size(); part++, next = 0)
+                if (next < batch.get(part).getRecordsCount())
+                    return batch.get(part).getRecords(next++);
+            return null;
+        }
+
+        @Override
+        public int partition() {
+            return batch.get(part).getPartition();
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,186 @@
+package akkord.protocol.engine.live;
+
+import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.engine.OffsetSpan;
+import akkord.protocol.grpc.engine.TopicState;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.grpc.v1.PartitionFetch;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+
+/** Reads a topic's committed records in batches, from a position in each partition, across leader changes. */
+final class Feed {
+
+    /** A batch ends at this size or after this time, whichever comes first. */
+    private static final int BATCH_BYTES = 2 << 20;
+
+    static final int BATCH_MILLIS = 200;
+
+    private final SessionLink link;
+    private final String topic;
+    private final String topicId;
+    private final List<Long> positions;
+    private List<OffsetSpan> ends = List.of();
+    private long deleted;
+    private int turn;
+
+    Feed(SessionLink link, String topic, String topicId, List<Long> positions) {
+        this.link = link;
+        this.topic = topic;
+        this.topicId = topicId;
+        this.positions = new ArrayList<>(positions);
+    }
+
+    /** By partition: the next offset to read. */
+    List<Long> positions() {
+        return Collections.unmodifiableList(positions);
+    }
+
+    /** The offsets that retention has deleted before they were read, since the last call. */
+    long takeDeleted() {
+        long offsets = deleted;
+        deleted = 0;
+        return offsets;
+    }
+
+    /** Waits briefly for new records. @param order partitions with a lower value are read first */
+    List<PartitionRecords> next(IntToLongFunction order) {
+        return fetch(partition -> Long.MAX_VALUE, order, BATCH_MILLIS);
+    }
+
+    /** Reads no further than these offsets. The result may be empty before they are reached. */
+    List<PartitionRecords> nextBelow(List<Long> limits) {
+        return fetch(partition -> partition < limits.size() ? limits.get(partition) : 0, partition -> 0, 0);
+    }
+
+    boolean hasReached(List<Long> limits) {
+        return IntStream.range(0, limits.size())
+                .allMatch(partition -> positions.get(partition) >= limits.get(partition));
+    }
+
+    /** Asks all leaders for their logs' bounds, and adds new partitions. False if one does not answer now. */
+    boolean refresh() {
+        TopicState state;
+        try {
+            state = link.call(NodeCall.newBuilder().setDescribeTopic(topic), TopicState.parser());
+        } catch (SqlFailure failure) {
+            waitIfTransient(failure);
+            return false;
+        }
+        if (!state.getColumns().getTopicId().equals(topicId))
+            throw new SqlFailure(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "the topic \"" + topic + "\" was deleted and created anew");
+        ends = state.getPartitionsList();
+        for (int partition = 0; partition < ends.size(); partition++) {
+            if (partition == positions.size()) positions.add(0L);
+            long missed = Math.max(0, ends.get(partition).getFrom() - positions.get(partition));
+            deleted += missed;
+            positions.set(partition, positions.get(partition) + missed);
+        }
+        return true;
+    }
+
+    /** As of the last {@link #refresh}. */
+    List<Long> ends() {
+        return ends.stream().map(OffsetSpan::getBelow).toList();
+    }
+
+    /** As of the last {@link #refresh}. An open transaction may still bring records. */
+    boolean isDrained(int partition) {
+        return partition < ends.size()
+                && !ends.get(partition).getHasOpenTransaction()
+                && positions.get(partition) >= ends.get(partition).getBelow();
+    }
+
+    /** Moves each position back to the first record with this timestamp or a later one. */
+    void rewindTo(long timestampMillis) {
+        for (int partition = 0; partition < positions.size(); partition++) {
+            FetchRequest.Builder request = FetchRequest.newBuilder()
+                    .setMaxBytes(1)
+                    .setUntilEnd(true)
+                    .addPartitions(from(partition, Start.newBuilder().setTimestampMs(Math.max(0, timestampMillis))));
+            for (PartitionRecords first : link.call(NodeCall.newBuilder().setFetch(request), FetchResponse.parser())
+                    .getPartitionsList()) {
+                if (first.hasError()) throw SessionLink.failure(first.getError());
+                long offset = first.getRecordsCount() > 0 ? first.getRecords(0).getOffset() : first.getNextOffset();
+                positions.set(partition, Math.min(positions.get(partition), offset));
+            }
+        }
+    }
+
+    private List<PartitionRecords> fetch(IntToLongFunction limit, IntToLongFunction order, int waitMillis) {
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setMaxBytes(BATCH_BYTES)
+                .setMinBytes(BATCH_BYTES)
+                .setMaxWaitMs(waitMillis);
+        int first = turn = (turn + 1) % positions.size();
+        IntStream.range(0, positions.size())
+                .mapToObj(step -> (first + step) % positions.size())
+                .filter(partition -> positions.get(partition) < limit.applyAsLong(partition))
+                .sorted(Comparator.comparingLong(order::applyAsLong))
+                .forEach(partition ->
+                        request.addPartitions(from(partition, Start.newBuilder().setOffset(positions.get(partition)))));
+        List<PartitionRecords> answers = List.of();
+        try {
+            answers = link.call(NodeCall.newBuilder().setFetch(request), FetchResponse.parser())
+                    .getPartitionsList();
+            if (answers.isEmpty() && waitMillis == 0) link.pause(BATCH_MILLIS);
+        } catch (SqlFailure failure) {
+            recover(failure);
+        }
+        List<PartitionRecords> batch = new ArrayList<>();
+        for (PartitionRecords answer : answers)
+            if (!answer.hasError()) take(answer, limit.applyAsLong(answer.getPartition()), batch);
+        answers.stream()
+                .filter(PartitionRecords::hasError)
+                .findFirst()
+                .ifPresent(answer -> recover(SessionLink.failure(answer.getError())));
+        return batch;
+    }
+
+    private void take(PartitionRecords answer, long limit, List<PartitionRecords> batch) {
+        positions.set(answer.getPartition(), Math.min(limit, answer.getNextOffset()));
+        PartitionRecords wanted = answer.getNextOffset() <= limit
+                ? answer
+                : answer.toBuilder()
+                        .clearRecords()
+                        .addAllRecords(answer.getRecordsList().stream()
+                                .filter(record -> record.getOffset() < limit)
+                                .toList())
+                        .build();
+        if (wanted.getRecordsCount() > 0) batch.add(wanted);
+    }
+
+    /** A position that is out of range is mended if it is before the log's start. */
+    private void recover(SqlFailure failure) {
+        if (failure.state() != SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE) waitIfTransient(failure);
+        else {
+            long before = deleted;
+            if (refresh() && deleted == before) throw failure;
+        }
+    }
+
+    private void waitIfTransient(SqlFailure failure) {
+        if (failure.state() != SqlState.SYSTEM_ERROR && failure.state() != SqlState.INSUFFICIENT_RESOURCES)
+            throw failure;
+        link.pause(BATCH_MILLIS);
+    }
+
+    private PartitionFetch.Builder from(int partition, Start.Builder start) {
+        return PartitionFetch.newBuilder()
+                .setTopic(topic)
+                .setPartition(partition)
+                .setStart(start);
+    }
+}

@@ -1,0 +1,137 @@
+package akkord.protocol.engine.live;
+
+import akkord.protocol.engine.catalog.Catalog;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.plan.TableReference;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.primitives.Ints;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Admits only queries whose result is the same whether they see all records at once, or batch by batch and window by window. So
+ * each row of the result must come from one record or from one window.
+ */
+final class LiveRules {
+
+    private final TableReference stream;
+    private final Aggregates aggregates;
+
+    /** The columns that tell windows apart. Sessions with one start may end at different times. */
+    private final Set<String> windowColumns;
+
+    private LiveRules(TableReference stream, Aggregates aggregates) {
+        this.stream = stream;
+        this.aggregates = aggregates;
+        if (!stream.isWindow()) windowColumns = Set.of();
+        else if (Trees.functionName(stream.node().path("function")).equals("session"))
+            windowColumns = Set.of("window_end");
+        else windowColumns = Set.of("window_start", "window_end");
+    }
+
+    /** Returns the topic that the query follows. */
+    static TableReference check(JsonNode query, List<TableReference> tables, Aggregates aggregates) {
+        List<TableReference> streams = tables.stream()
+                .filter(table -> !table.isLatest() || table.isWindow())
+                .toList();
+        if (streams.size() != 1
+                || streams.get(0).isLatest()
+                || Catalog.has(streams.get(0).schema(), streams.get(0).name()))
+            throw refusal("follows exactly one topic", "Join other topics by their latest values: JOIN latest.NAME.");
+        new LiveRules(streams.get(0), aggregates).checkQuery(query);
+        return streams.get(0);
+    }
+
+    private void checkQuery(JsonNode select) {
+        if (!select.has("select_list") || !hasStream(select.path("from_table")))
+            throw refusal(
+                    "must have its topic in FROM",
+                    "It may be in a subquery there, but not in a UNION, a WITH or an expression.");
+        if (select.hasNonNull("sample")
+                || !stream.node().path("column_name_alias").isEmpty())
+            throw refusal("cannot sample its topic or rename the columns in FROM", "");
+        if (isAggregated(select)) checkGroups(select);
+        for (JsonNode modifier : select.path("modifiers")) {
+            if (Trees.type(modifier).startsWith("LIMIT"))
+                throw refusal(
+                        "cannot have a LIMIT",
+                        "For the first rows of each window, use row_number() OVER (PARTITION BY window_end ...).");
+            JsonNode targets = modifier.path("distinct_on_targets");
+            if (Trees.type(modifier).equals("DISTINCT_MODIFIER"))
+                requireWindow(select, targets.isEmpty() ? select.path("select_list") : targets, "DISTINCT");
+        }
+        for (JsonNode call : Aggregates.own(select, node -> Trees.is(node, "WINDOW")))
+            requireWindow(select, call.path("partitions"), "PARTITION BY");
+        checkFrom(select.path("from_table"));
+    }
+
+    private boolean isAggregated(JsonNode select) {
+        return !select.path("group_sets").isEmpty()
+                || select.hasNonNull("having")
+                || groupsByAll(select)
+                || !aggregates.in(select).isEmpty();
+    }
+
+    private static boolean groupsByAll(JsonNode select) {
+        return select.path("aggregate_handling").asText().equals("FORCE_AGGREGATES");
+    }
+
+    private void checkGroups(JsonNode select) {
+        if (select.path("group_sets").isEmpty())
+            requireWindow(select, groupsByAll(select) ? select.path("select_list") : List.of(), "GROUP BY");
+        for (JsonNode set : select.path("group_sets")) {
+            List<JsonNode> keys = new java.util.ArrayList<>();
+            set.forEach(index -> keys.add(select.path("group_expressions").path(index.asInt())));
+            requireWindow(select, keys, "GROUP BY");
+        }
+    }
+
+    private void requireWindow(JsonNode select, Iterable<JsonNode> keys, String clause) {
+        for (JsonNode key : keys) if (windowColumns.contains(Trees.columnName(resolved(select, key, clause)))) return;
+        throw refusal(
+                "that combines records needs window_end in its " + clause,
+                "For example: SELECT window_end, count(*) FROM tumble(orders, _timestamp, interval '1 minute') GROUP BY window_end");
+    }
+
+    /** A key of GROUP BY may be the position or the alias of a result column. */
+    private static JsonNode resolved(JsonNode select, JsonNode key, String clause) {
+        if (!clause.equals("GROUP BY") || Trees.columnName(key).startsWith("window_")) return key;
+        Integer position = Trees.literal(key).map(Ints::tryParse).orElse(null);
+        if (position != null) return select.path("select_list").path(position - 1);
+        for (JsonNode item : select.path("select_list"))
+            if (Trees.columnPath(key).size() == 1
+                    && item.path("alias").asText().equalsIgnoreCase(Trees.columnName(key))) return item;
+        return key;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equal references at other places are other tables
+    private void checkFrom(JsonNode from) {
+        if (from.hasNonNull("sample")) throw refusal("cannot sample its topic", "");
+        if (from == stream.node()) return;
+        if (Trees.type(from).equals("SUBQUERY")) {
+            checkQuery(from.path("subquery").path("node"));
+            return;
+        }
+        boolean isLeft = hasStream(from.path("left"));
+        Set<String> joins = isLeft ? Set.of("INNER", "LEFT", "SEMI", "ANTI") : Set.of("INNER", "RIGHT");
+        if (!(isLeft || hasStream(from.path("right")))
+                || !joins.contains(from.path("join_type").asText())
+                || !Set.of("REGULAR", "CROSS", "NATURAL")
+                        .contains(from.path("ref_type").asText()))
+            throw refusal(
+                    "joins its topic by JOIN or LEFT JOIN",
+                    "Rows without a record of the topic would come again and again.");
+        checkFrom(from.path(isLeft ? "left" : "right"));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equal references at other places are other tables
+    private boolean hasStream(JsonNode tree) {
+        return Trees.any(tree, node -> node == stream.node());
+    }
+
+    private static SqlFailure refusal(String rule, String hint) {
+        return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "a live query " + rule).withHint(hint);
+    }
+}

@@ -1,0 +1,39 @@
+package akkord.protocol.services.sql.live;
+
+import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.engine.FromEngine;
+import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.Rights;
+import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.sql.process.SqlSettings;
+import akkord.protocol.services.topic.TopicCreation;
+import java.net.InetAddress;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * What named live queries need of their node.
+ *
+ * @param services the guarded services for a caller that has no connection
+ * @param checking runs a statement in a process of its own
+ * @param running runs it in the process that named queries share
+ */
+public record LiveContext(
+        ActorSystem<?> system,
+        int nodeId,
+        MetadataCache metadata,
+        TopicCreation creation,
+        SqlSettings settings,
+        Function<Caller, Rights> rights,
+        Function<Caller, CallerServices> services,
+        BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> checking,
+        BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> running) {
+
+    /** With the node's own rights. */
+    CallerServices own() {
+        return services.apply(Caller.node(InetAddress.getLoopbackAddress()));
+    }
+}

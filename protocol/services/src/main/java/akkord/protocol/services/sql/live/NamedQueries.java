@@ -1,0 +1,177 @@
+package akkord.protocol.services.sql.live;
+
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.v1.SqlColumns;
+import akkord.protocol.grpc.v1.SqlDone;
+import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.grpc.v1.SqlResponse;
+import akkord.protocol.grpc.v1.SqlRows;
+import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.sql.process.SqlErrors;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** A node's part in the named live queries: it executes their statements, and runs those that the cluster gives it. Any thread. */
+public final class NamedQueries {
+
+    private static final int THREADS = 3;
+    private static final int THREAD_IDLE_SECONDS = 60;
+
+    private record Running(long definitionsEnd, List<String> names) {}
+
+    private final LiveContext context;
+    private final LiveStore store;
+    private final ThreadPoolExecutor threads;
+    private final Set<Thread> runners = ConcurrentHashMap.newKeySet();
+    private volatile Running running = new Running(0, List.of());
+
+    public NamedQueries(LiveContext context) {
+        this.context = context;
+        store = new LiveStore(context);
+        threads = new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                THREAD_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(Math.max(1, context.settings().waitingMax())),
+                new ThreadFactoryBuilder()
+                        .setNameFormat("akkord-live-admin-%d")
+                        .setDaemon(true)
+                        .build());
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** For any statement but {@link LiveStatement.Subscribe}. */
+    public Source<SqlResponse, NotUsed> execute(LiveStatement statement, SqlRequest request, CallerServices caller) {
+        return Source.lazyCompletionStage(() -> blocking(() -> responses(statement, request, caller))
+                        .exceptionally(failure -> List.of(SqlErrors.response(sqlFailure(failure)))))
+                .mapConcat(responses -> responses);
+    }
+
+    /** The names of the queries that are not paused. */
+    public CompletionStage<List<String>> running() {
+        return blocking(() -> {
+            long end = store.definitionsEnd();
+            if (end != running.definitionsEnd())
+                running = new Running(
+                        end,
+                        store.definitions().entrySet().stream()
+                                .filter(query -> !query.getValue().getPaused())
+                                .map(query -> query.getKey())
+                                .toList());
+            return running.names();
+        });
+    }
+
+    /**
+     * Runs a query on this node. Returns the action that stops it.
+     *
+     * @param whenEnded called when the query is paused, dropped or stopped
+     */
+    public Runnable start(String name, Runnable whenEnded) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        if (!threads.isShutdown()) new LiveRunner(context, store, name).run();
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                    } finally {
+                        runners.remove(Thread.currentThread());
+                        whenEnded.run();
+                    }
+                },
+                "akkord-live-" + name);
+        thread.setDaemon(true);
+        runners.add(thread);
+        thread.start();
+        return thread::interrupt;
+    }
+
+    public void close() {
+        threads.shutdown();
+        runners.forEach(Thread::interrupt);
+    }
+
+    private List<SqlResponse> responses(LiveStatement statement, SqlRequest request, CallerServices caller)
+            throws InterruptedException {
+        LiveChanges changes = new LiveChanges(context, store, caller);
+        List<SqlResponse> responses = new ArrayList<>();
+        SqlColumns columns = statement instanceof LiveStatement.Show show
+                ? LiveListing.columns(show)
+                : SqlColumns.getDefaultInstance();
+        responses.add(SqlResponse.newBuilder().setColumns(columns).build());
+        SqlDone.Builder done = SqlDone.newBuilder();
+        if (request.getDescribeOnly()) done.setCommand("DESCRIBE");
+        else if (statement instanceof LiveStatement.Show show) {
+            SqlRows rows = new LiveListing(context, store, changes).rows(show);
+            if (rows.getRowsCount() > 0)
+                responses.add(SqlResponse.newBuilder().setRows(rows).build());
+            done.setCommand("SELECT").setRows(rows.getRowsCount());
+        } else done.setCommand(change(statement, request, changes) + " LIVE QUERY");
+        responses.add(SqlResponse.newBuilder().setDone(done).build());
+        return responses;
+    }
+
+    private static String change(LiveStatement statement, SqlRequest request, LiveChanges changes)
+            throws InterruptedException {
+        if (statement instanceof LiveStatement.Create create) {
+            changes.create(create, request);
+            return "CREATE";
+        }
+        if (statement instanceof LiveStatement.Pause pause) {
+            changes.setPaused(pause.name(), true);
+            return "PAUSE";
+        }
+        if (statement instanceof LiveStatement.Resume resume) {
+            changes.setPaused(resume.name(), false);
+            return "RESUME";
+        }
+        changes.drop((LiveStatement.Drop) statement);
+        return "DROP";
+    }
+
+    private <T> CompletableFuture<T> blocking(Callable<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            threads.execute(() -> {
+                try {
+                    result.complete(task.call());
+                } catch (Exception failure) {
+                    result.completeExceptionally(failure);
+                }
+            });
+        } catch (RejectedExecutionException full) {
+            result.completeExceptionally(new SqlFailure(
+                    SqlState.INSUFFICIENT_RESOURCES,
+                    "the node is stopping, or too many statements about live queries wait (akkord.sql.waiting-max)"));
+        }
+        return result;
+    }
+
+    private static SqlFailure sqlFailure(Throwable failure) {
+        if (failure instanceof SqlFailure known) return known;
+        CallFailure call = CallFailure.of(failure);
+        SqlState state =
+                switch (call.code()) {
+                    case PERMISSION_DENIED -> SqlState.INSUFFICIENT_PRIVILEGE;
+                    case UNAUTHENTICATED -> SqlState.INVALID_AUTHORIZATION_SPECIFICATION;
+                    case INVALID_ARGUMENT -> SqlState.INVALID_PARAMETER_VALUE;
+                    default -> SqlState.SYSTEM_ERROR;
+                };
+        return new SqlFailure(state, call.getMessage());
+    }
+}

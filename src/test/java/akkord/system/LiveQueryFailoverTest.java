@@ -1,0 +1,40 @@
+package akkord.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.system.sql.LiveScenario;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Named live queries in a cluster of three. */
+@Tag("faults")
+class LiveQueryFailoverTest {
+
+    @Test
+    void theQueriesAreSpreadAndGoOnElsewhereWhenTheirNodeIsKilled(@TempDir Path folder) throws Exception {
+        try (RunningCluster cluster = RunningCluster.start(folder, 3, "-Dakkord.sql.niceness=0")) {
+            RunningNode asked = cluster.node(1);
+            LiveScenario scenario = new LiveScenario();
+            scenario.start(asked);
+            for (int burst = 0; burst < 3; burst++) scenario.burst(asked);
+            scenario.awaitNoLag(asked);
+            List<String> placed = LiveScenario.sql(asked, "SHOW LIVE QUERIES");
+            RunningNode victim = cluster.others(asked).stream()
+                    .filter(node -> placed.stream().anyMatch(line -> line.contains("\"node\":" + node.nodeId())))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("all queries run on one node: " + placed));
+
+            scenario.burst(asked);
+            victim.kill9();
+            for (int burst = 0; burst < 2; burst++) scenario.burst(asked);
+
+            scenario.awaitNoLag(asked);
+            scenario.assertSameAsAtRest(asked);
+            assertThat(LiveScenario.sql(asked, "SHOW LIVE QUERIES"))
+                    .noneMatch(line -> line.contains("\"node\":" + victim.nodeId()));
+        }
+    }
+}
