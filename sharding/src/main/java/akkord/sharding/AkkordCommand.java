@@ -7,6 +7,8 @@ import akkord.sharding.cli.consume.ConsumeCommand;
 import akkord.sharding.cli.group.GroupCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
+import akkord.sharding.cli.queue.QueueCommand;
+import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.security.AclCommand;
 import akkord.sharding.cli.security.QuotaCommand;
 import akkord.sharding.cli.security.UserCommand;
@@ -42,7 +44,9 @@ public final class AkkordCommand implements Runnable {
             QueryCommand.class,
             SqlCommand.class,
             GroupCommand.class,
+            QueueCommand.class,
             TransactionCommand.class,
+            SchemaCommand.class,
             ClusterCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

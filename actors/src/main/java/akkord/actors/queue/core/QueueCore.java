@@ -19,7 +19,9 @@ import akkord.protocol.queue.keeper.LogReport;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.queue.keeper.Sync;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -80,6 +82,7 @@ public final class QueueCore {
         else if (request instanceof KeeperRequest.Count) onCount(to, nowMillis);
         else if (request instanceof KeeperRequest.Purge purge) onPurge(purge.end(), to, nowMillis);
         else if (request instanceof KeeperRequest.Browse browse) onBrowse(browse, to, nowMillis);
+        else if (request instanceof KeeperRequest.ListUnfinished list) onListUnfinished(list.from(), to);
         else if (request instanceof KeeperRequest.Touch) {
             lastUsedMillis = nowMillis;
             out.answer(to, new KeeperReply.Done());
@@ -213,6 +216,12 @@ public final class QueueCore {
         out.answer(to, new KeeperReply.Listed(offers));
     }
 
+    private void onListUnfinished(long from, Consumer<KeeperReply> to) {
+        long below = Math.min(state.end(), Math.max(from, state.start()) + KeeperReply.Unfinished.RANGE_MAX);
+        byte[] offsets = state.backlog().unfinished(from, below).toBytes();
+        out.answer(to, new KeeperReply.Unfinished(offsets, below, below == state.end()));
+    }
+
     private void onForget(Consumer<KeeperReply> to) {
         dispatcher.refuseAll(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
         for (CatchingUp each : catchingUp) out.refuse(each.to, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
@@ -222,7 +231,8 @@ public final class QueueCore {
     }
 
     private void endConsumersOfEndedProcesses(long nowMillis) {
-        dispatcher.endIf(holder -> hasEnded.test(holder.process), policy(nowMillis));
+        Map<String, Boolean> ended = new HashMap<>();
+        dispatcher.endIf(holder -> ended.computeIfAbsent(holder.process, hasEnded::test), policy(nowMillis));
     }
 
     private long waitingCount() {

@@ -9,18 +9,23 @@ import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.StopRisk;
+import akkord.protocol.partition.BatchValidator;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.queue.keeper.KeeperAccess;
+import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.services.access.DoorSecurity;
 import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.services.cluster.ClusterContext;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.payload.PayloadContext;
+import akkord.protocol.services.payload.SchemaEnforcer;
 import akkord.protocol.services.topic.TopicContext;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.transaction.TransactionAccess;
+import com.google.common.base.Suppliers;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -41,10 +46,11 @@ public record DoorContext(
         LogFolders folders,
         String version,
         BalanceAccess balance,
+        SchemaRegistry schemas,
         DoorSecurity security,
         Supplier<Set<Integer>> journalVoters) {
 
-    /** For a node without queues, a balancer, TLS, credentials, ACLs and quotas. */
+    /** For a node without queues, a balancer, schemas, TLS, credentials, ACLs and quotas. */
     public DoorContext(
             int nodeId,
             LocalPartitions partitions,
@@ -71,6 +77,7 @@ public record DoorContext(
                 folders,
                 version,
                 BalanceAccess.NONE,
+                SchemaRegistry.NONE,
                 DoorSecurity.OPEN,
                 Set::of);
     }
@@ -100,6 +107,17 @@ public record DoorContext(
         TopicConfigs configs = new TopicConfigs(settings);
         return node -> StopRisk.of(node, metadata.image(), journalVoters.get(), topic -> configs.of(topic)
                 .minInsyncReplicas());
+    }
+
+    /** For the Kafka door, which does not use the services. */
+    public BatchValidator batchValidator(ActorSystem<?> system) {
+        Supplier<PayloadContext> payloads = payloads(system);
+        return (topic, validation, batch) -> new SchemaEnforcer(payloads.get()).validate(topic, validation, batch);
+    }
+
+    /** Lazy, so that a node without schemas loads none of these classes. */
+    Supplier<PayloadContext> payloads(ActorSystem<?> system) {
+        return Suppliers.memoize(() -> PayloadContext.of(schemas, system));
     }
 
     ShareOffsets shareOffsets() {

@@ -2,6 +2,7 @@ package akkord.protocol.services.node;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.grpc.health.v1.Health;
@@ -15,16 +16,20 @@ import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
 import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Relay;
+import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.Sql;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.security.authentication.AuthenticationException;
@@ -50,6 +55,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.consume.ConsumeCall;
 import akkord.protocol.services.consume.ConsumeContext;
 import akkord.protocol.services.consume.ConsumeSettings;
+import akkord.protocol.services.consume.DelayScan;
 import akkord.protocol.services.consume.GroupStarts;
 import akkord.protocol.services.deadletter.DeadLetterContext;
 import akkord.protocol.services.deadletter.DeadLetterCopy;
@@ -61,6 +67,7 @@ import akkord.protocol.services.group.GroupsService;
 import akkord.protocol.services.monitor.MonitorContext;
 import akkord.protocol.services.monitor.MonitorService;
 import akkord.protocol.services.monitor.MonitorSettings;
+import akkord.protocol.services.payload.PayloadsService;
 import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;
@@ -68,10 +75,17 @@ import akkord.protocol.services.produce.ProducerService;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.admin.QueueAdminService;
+import akkord.protocol.services.queue.admin.QueueMetrics;
 import akkord.protocol.services.queue.durable.DurableContext;
 import akkord.protocol.services.queue.durable.DurableQueues;
 import akkord.protocol.services.queue.durable.DurableSettings;
 import akkord.protocol.services.queue.guard.GuardedQueues;
+import akkord.protocol.services.queue.temporary.CombinedQueues;
+import akkord.protocol.services.queue.temporary.TemporaryQueues;
+import akkord.protocol.services.registry.RegistryContext;
+import akkord.protocol.services.registry.SchemasService;
 import akkord.protocol.services.relay.LeaderReads;
 import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
@@ -85,6 +99,7 @@ import akkord.protocol.services.transaction.TransactionsContext;
 import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
+import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.websocket.WebSocketEndpoint;
 import com.google.common.base.Suppliers;
 import java.net.InetAddress;
@@ -114,6 +129,7 @@ public final class NodeServices {
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
     private final Supplier<SharedReader> sharedReader;
+    private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
@@ -131,16 +147,27 @@ public final class NodeServices {
         ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
-        monitor = monitor(system, context, groups);
+        durableQueues = Suppliers.memoize(
+                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
+        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() ->
+                new TemporaryQueues(context.nodeId(), context.peers(system), context.metadata(), () -> durableQueues
+                        .get()
+                        .open()));
+        Supplier<Queues> allQueues =
+                Suppliers.memoize(() -> temporaryQueues.get().open());
+        monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
         sql = new LazySql(system, context, creation, this::client);
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
+                new Service<>(Payloads.name, Payloads.class, new PayloadsService(context.payloads(system))),
                 new Service<>(Query.name, Query.class, query),
                 Service.perCaller(Sql.name, Sql.class, sql::of),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
+                new Service<>(Schemas.name, Schemas.class, schemas(system, context)),
                 new Service<>(Groups.name, Groups.class, groups),
+                new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(allQueues)),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
                 new Service<>(Consumer.name, Consumer.class, consumer),
                 new Service<>(Security.name, Security.class, security(system, context, settings)),
@@ -152,17 +179,22 @@ public final class NodeServices {
         health = new HealthService(all.stream().map(Service::name).collect(Collectors.toSet()));
         all.add(new Service<>(Health.name, Health.class, health));
         all.add(new Service<>(
-                Peers.name, Peers.class, new PeersService(produce, settings.produce(), NodeMemory.of(system))));
+                Peers.name,
+                Peers.class,
+                new PeersService(produce, settings.produce(), NodeMemory.of(system), in -> temporaryQueues
+                        .get()
+                        .serve(in))));
         all.add(new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
-        durableQueues = Suppliers.memoize(
-                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
+        delayedRecords = new DelayScan(context.metadata(), fetch);
         GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients =
-                new Clients(system, client -> new GuardedQueues(durableQueues().open(), client.login(), guards));
+        clients = new Clients(system, client -> {
+            CombinedQueues unguarded = temporaryQueues.get().open();
+            return new GuardedQueues(unguarded, unguarded::generateName, client.login(), guards);
+        });
     }
 
     /**
@@ -239,6 +271,11 @@ public final class NodeServices {
         return deadLetters;
     }
 
+    /** Reads delay headers for the keepers of share groups. Checks no rights. */
+    public DelayedRecords delayedRecords() {
+        return delayedRecords;
+    }
+
     /** Checks no rights. Built at the first call, so that a node without queues loads none of their classes. */
     public DurableQueues durableQueues() {
         return durableQueues.get();
@@ -261,6 +298,7 @@ public final class NodeServices {
                 fetch,
                 produce::produceNumbered,
                 NodeMemory.of(system),
+                BackupHolds.of(system),
                 system.executionContext(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
                 DurableSettings.from(
@@ -293,6 +331,13 @@ public final class NodeServices {
                 new NodeConfigCalls(context.forCluster(), context.settings().file(), peers::of));
     }
 
+    private static Schemas schemas(ActorSystem<?> system, DoorContext context) {
+        return new SchemasService(RegistryContext.of(
+                context.schemas(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.schema-registry-dispatcher")),
+                system.settings().config()));
+    }
+
     private static Backups backups(ActorSystem<?> system, DoorContext context) {
         TopicConfigs configs = new TopicConfigs(context.settings());
         return new BackupsService(
@@ -306,7 +351,9 @@ public final class NodeServices {
                         context.groups(),
                         context.shareOffsets(),
                         context.transactions(),
-                        topic -> configs.of(topic).cleanupPolicy().compacts()));
+                        context.queues(),
+                        topic -> configs.of(topic).cleanupPolicy().compacts()
+                                || topic.config().containsKey(QueueConfig.KEY)));
     }
 
     private static Balance balance(DoorContext context) {
@@ -374,24 +421,37 @@ public final class NodeServices {
                 context.groups(), context.shares(), starts, uncommitted, context.metadata(), fetch, settings);
     }
 
-    private static MonitorService monitor(ActorSystem<?> system, DoorContext context, GroupsService groups) {
+    private static Supplier<QueueMetrics> queueMetrics(
+            ActorSystem<?> system, DoorContext context, Supplier<Queues> all, Supplier<TemporaryQueues> temporary) {
+        return Suppliers.memoize(() -> new QueueMetrics(
+                context.nodeId(),
+                context.metadata(),
+                name -> all.get().describe(name),
+                () -> temporary.get().countsHere(),
+                system.settings().config().getConfig("akkord.metrics")));
+    }
+
+    private static MonitorService monitor(
+            ActorSystem<?> system, DoorContext context, GroupsService groups, Supplier<QueueMetrics> queues) {
         PeerClients<MonitorClient> peers = new PeerClients<>(
                 context.peers(system),
                 MonitorClient::create,
                 channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
         TopicConfigs configs = new TopicConfigs(context.settings());
-        return new MonitorService(new MonitorContext(
-                context.nodeId(),
-                context.version(),
-                context.partitions(),
-                context.metadata(),
-                topic -> configs.of(topic).minInsyncReplicas(),
-                new FolderCalls(context.forCluster())::disks,
-                () -> context.groups().listHere(),
-                groups::describe,
-                peers::of,
-                system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
-                MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))));
+        return new MonitorService(
+                new MonitorContext(
+                        context.nodeId(),
+                        context.version(),
+                        context.partitions(),
+                        context.metadata(),
+                        topic -> configs.of(topic).minInsyncReplicas(),
+                        new FolderCalls(context.forCluster())::disks,
+                        () -> context.groups().listHere(),
+                        groups::describe,
+                        peers::of,
+                        system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
+                        MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))),
+                () -> queues.get().report());
     }
 
     private static Query queries(ActorSystem<?> system, DoorContext context, LeaderReads leaders) {
@@ -400,6 +460,7 @@ public final class NodeServices {
                 context.metadata(),
                 leaders::query,
                 RemoteFetch::failure,
+                context.payloads(system),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.query-dispatcher")),
                 QuerySettings.from(system.settings().config().getConfig("akkord.grpc"))));
     }
@@ -413,6 +474,7 @@ public final class NodeServices {
                 new TopicConfigs(context.settings()),
                 new ProducerIds(context.nodeId(), context.controller()),
                 context.peers(system),
+                context.payloads(system),
                 settings.produce());
     }
 }

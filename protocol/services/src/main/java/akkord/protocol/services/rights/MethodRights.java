@@ -10,6 +10,7 @@ import static akkord.protocol.security.Operation.WRITE;
 import static akkord.protocol.security.QuotaKind.CONSUMER_BYTE_RATE;
 import static akkord.protocol.security.QuotaKind.PRODUCER_BYTE_RATE;
 import static akkord.protocol.security.ResourceType.GROUP;
+import static akkord.protocol.security.ResourceType.SUBJECT;
 import static akkord.protocol.security.ResourceType.TOPIC;
 import static akkord.protocol.security.ResourceType.TRANSACTIONAL_ID;
 
@@ -17,24 +18,33 @@ import akkord.protocol.grpc.v1.AbortTransactionRequest;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BeginTransactionRequest;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.security.Rights;
 import akkord.protocol.services.rights.MethodRow.Audience;
 import java.util.Arrays;
 import java.util.Map;
@@ -82,6 +92,8 @@ public final class MethodRights {
                     .mutates((DeleteTopicRequest in, PartitionCounts counts) -> counts.deleted(in.getName())),
             row("Topics/AlterConfig")
                     .needs(ALTER_CONFIGS, TOPIC, AlterTopicConfigRequest::getName)
+                    .checks((Rights rights, AlterTopicConfigRequest in) ->
+                            RequestChecks.deadLetterQueue(rights, in.getSetMap()))
                     .shows(VisibleParts::alteredTopic),
             row("Topics/AddPartitions")
                     .needs(ALTER, TOPIC, AddPartitionsRequest::getName)
@@ -98,6 +110,17 @@ public final class MethodRights {
                     .needs(READ, GROUP, SetGroupOffsetsRequest::getName)
                     .needsEach(READ, TOPIC, SetGroupOffsetsRequest::getOffsetsList, NewGroupOffset::getTopic),
             row("Groups/Delete").needs(DELETE, GROUP, DeleteGroupRequest::getName),
+            // work queues
+            row("QueueAdmin/Create").checks(QueueRights::create).mutates(QueueRights::createdPartitions),
+            row("QueueAdmin/List").shows(QueueRights::listed),
+            row("QueueAdmin/Measure").needsEach(DESCRIBE, TOPIC, MeasureQueuesRequest::getNamesList, QueueName::topic),
+            row("QueueAdmin/Describe").needs(DESCRIBE, TOPIC, queue(DescribeQueueRequest::getName)),
+            row("QueueAdmin/Browse")
+                    .needs(READ, TOPIC, queue(BrowseQueueRequest::getName))
+                    .counts(CONSUMER_BYTE_RATE),
+            row("QueueAdmin/Purge").needs(READ, TOPIC, queue(PurgeQueueRequest::getName)),
+            row("QueueAdmin/Delete").checks(QueueRights::delete).mutates(QueueRights::deletedPartitions),
+            row("Peers/TemporaryQueues").openTo(Audience.NODES),
             // transactions
             row("Transactions/Begin").needs(WRITE, TRANSACTIONAL_ID, BeginTransactionRequest::getTransactionalId),
             row("Transactions/CommitOffsets")
@@ -114,6 +137,22 @@ public final class MethodRights {
                     .needs(READ, TOPIC, ListOpenTransactionsRequest::getTopic)
                     .shows(VisibleParts::openTransactions),
             row("Transactions/ForceAbort").checks(RequestChecks::forceAbort),
+            // schemas
+            row("Schemas/Register").checks(SchemaRights::register),
+            row("Schemas/Find").checks(SchemaRights::find),
+            row("Schemas/Check").checks(SchemaRights::check),
+            row("Schemas/Get").restricts(SchemaRights::get).shows(SchemaRights::schema),
+            row("Schemas/GetVersion").needs(READ, SUBJECT, GetSchemaVersionRequest::getSubject),
+            row("Schemas/ListSubjects").shows(SchemaRights::subjects),
+            row("Schemas/ListVersions").checks(SchemaRights::listVersions).shows(SchemaRights::versions),
+            row("Schemas/ListReferrers").needs(DESCRIBE, SUBJECT, ListSchemaReferrersRequest::getSubject),
+            row("Schemas/Delete").needs(DELETE, SUBJECT, DeleteSchemaRequest::getSubject),
+            row("Schemas/GetSettings").checks(SchemaRights::getSettings),
+            row("Schemas/UpdateSettings").checks(SchemaRights::updateSettings),
+            row("Payloads/Decode").restricts(PayloadRights::decode).shows(PayloadRights::decoded),
+            row("Payloads/Encode").restricts(PayloadRights::encode).shows(PayloadRights::encoded),
+            row("Schemas/Export").needsOnCluster(ALTER),
+            row("Schemas/ImportSchemas").needsOnCluster(ALTER),
             // the cluster
             row("Cluster/Describe").shows(VisibleParts::cluster),
             row("Cluster/Watch").needsOnCluster(DESCRIBE).shows(VisibleEvents::event),
@@ -140,6 +179,9 @@ public final class MethodRights {
             row("Backups/ReadBatches").needsOnCluster(ALTER),
             row("Backups/RestoreGroup").needsOnCluster(ALTER),
             row("Backups/RestoreSettings").needsOnCluster(ALTER),
+            row("Backups/ListStoredTopics").needsOnCluster(ALTER),
+            row("Backups/CutStoredTopics").needsOnCluster(ALTER),
+            row("Backups/RestoreStoredPartition").needsOnCluster(ALTER),
             // metrics
             row("Monitor/Scrape").checks(MonitorRights::scrape),
             row("Monitor/MeasureNodes").needsOnCluster(DESCRIBE).shows(MonitorRights::nodes),
@@ -169,6 +211,10 @@ public final class MethodRights {
 
     private static MethodRow row(String method) {
         return MethodRow.of("akkord.v1." + method);
+    }
+
+    private static <Q> Function<Q, String> queue(Function<Q, String> name) {
+        return request -> QueueName.topic(name.apply(request));
     }
 
     private static <Q> Function<Q, String> idOf(Function<Q, akkord.protocol.grpc.v1.Transaction> transaction) {

@@ -15,6 +15,7 @@ import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Checks of rights that depend on a request's contents. Each throws a RefusedException. */
@@ -58,7 +59,12 @@ final class RequestChecks {
 
     static void createTopic(Rights rights, CreateTopicRequest request) {
         onTopicOrCluster(rights, Operation.CREATE, request.getName());
-        QueueConfig.deadLetterTopic(request.getConfigMap())
+        deadLetterQueue(rights, request.getConfigMap());
+    }
+
+    /** Nodes will write a queue's dead letters on behalf of the caller who defines it. */
+    static void deadLetterQueue(Rights rights, Map<String, String> topicConfig) {
+        QueueConfig.deadLetterTopic(topicConfig)
                 .ifPresent(topic -> rights.require(Operation.WRITE, Resource.topic(topic)));
     }
 
@@ -66,7 +72,7 @@ final class RequestChecks {
         onTopicOrCluster(rights, Operation.DELETE, request.getName());
     }
 
-    private static void onTopicOrCluster(Rights rights, Operation operation, String topic) {
+    static void onTopicOrCluster(Rights rights, Operation operation, String topic) {
         rights.require(
                 operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : Resource.topic(topic));
     }
