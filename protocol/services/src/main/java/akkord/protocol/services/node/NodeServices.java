@@ -90,6 +90,7 @@ import akkord.protocol.services.relay.LeaderReads;
 import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.security.SecurityService;
+import akkord.protocol.services.sql.live.NamedQueries;
 import akkord.protocol.services.topic.TopicContext;
 import akkord.protocol.services.topic.TopicCreation;
 import akkord.protocol.services.topic.TopicsService;
@@ -119,6 +120,7 @@ public final class NodeServices {
 
     private final ActorSystem<?> system;
     private final DoorSecurity security;
+    private final LazySql sql;
     private final Logins logins;
     private final GuardedServices guarded;
     private final Clients clients;
@@ -154,7 +156,7 @@ public final class NodeServices {
         Supplier<Queues> allQueues =
                 Suppliers.memoize(() -> temporaryQueues.get().open());
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
-        LazySql sql = new LazySql(system, context);
+        sql = new LazySql(system, context, creation, this::client);
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
@@ -248,6 +250,11 @@ public final class NodeServices {
 
     public List<WebSocketEndpoint> webSockets() {
         return List.copyOf(webSockets);
+    }
+
+    /** Checks no rights. Creates the SQL service. */
+    public NamedQueries liveQueries() {
+        return sql.service().named();
     }
 
     public HealthService health() {
