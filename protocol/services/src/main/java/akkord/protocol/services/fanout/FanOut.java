@@ -5,6 +5,7 @@ import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
@@ -107,15 +108,23 @@ public final class FanOut implements AutoCloseable {
     public CompletionStage<@Nullable FetchedRecord> read(TopicIdPartition partition, long offset) {
         String topic = context.metadata().image().topicNames().get(partition.topic());
         if (topic == null) return CompletableFuture.completedFuture(null);
+        PartitionFetch wanted =
+                TopicCalls.from(new TopicPartition(topic, partition.partition()), TopicCalls.at(offset));
         return context.topics()
-                .fetchAt(new TopicPartition(topic, partition.partition()), offset)
-                .handle((records, failure) -> {
-                    if (failure == null && !records.isEmpty())
-                        return records.get(0).getOffset() == offset ? records.get(0) : null;
-                    if (failure == null) throw Status.UNAVAILABLE.asRuntimeException();
-                    CallFailure why = CallFailure.of(failure);
-                    if (why.code() == Status.Code.OUT_OF_RANGE) return null;
-                    throw why;
+                .fetch(FetchRequest.newBuilder().setMaxBytes(1).addPartitions(wanted))
+                .handle((answers, failure) -> {
+                    PartitionRecords answer = failure != null || answers.isEmpty()
+                            ? PartitionRecords.getDefaultInstance()
+                            : answers.get(0);
+                    if (failure != null || answer.hasError()) {
+                        CallFailure why = failure != null ? CallFailure.of(failure) : CallFailure.of(answer.getError());
+                        if (why.code() == Status.Code.OUT_OF_RANGE) return null;
+                        throw why;
+                    }
+                    if (answer.getNextOffset() <= offset) throw Status.UNAVAILABLE.asRuntimeException();
+                    return answer.getRecordsCount() > 0 && answer.getRecords(0).getOffset() == offset
+                            ? answer.getRecords(0)
+                            : null;
                 });
     }
 
