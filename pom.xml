@@ -20,6 +20,7 @@
     <module>protocol/services</module>
     <module>protocol/net</module>
     <module>protocol/kafka</module>
+    <module>protocol/mqtt</module>
     <module>protocol/stomp</module>
     <module>protocol/web</module>
     <module>protocol/engine</module>
@@ -165,6 +166,7 @@
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mqtt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-engine</artifactId><version>${project.version}</version></dependency>

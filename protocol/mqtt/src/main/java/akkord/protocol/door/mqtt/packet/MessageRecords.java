@@ -1,0 +1,131 @@
+package akkord.protocol.door.mqtt.packet;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import akkord.protocol.door.mqtt.packet.Message.UserProperty;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.Header;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.queue.MessageHeaders;
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Converts between messages and records. The topic is the key, the payload is the value, and everything else is in headers. */
+public final class MessageRecords {
+
+    private static final String OWN_PREFIX = "mqtt-";
+    private static final String QOS = "mqtt-qos";
+    private static final String RETAIN = "mqtt-retain";
+    private static final String CLIENT_ID = "mqtt-client-id";
+    private static final String PAYLOAD_FORMAT = "mqtt-payload-format";
+
+    /** Precedes the name of a user property that would otherwise be read as one of the message's own fields. */
+    private static final String ESCAPE = "mqtt-user-";
+
+    private static final Set<String> COMMON = Set.of(
+            MessageHeaders.EXPIRES_AT,
+            MessageHeaders.CONTENT_TYPE,
+            MessageHeaders.REPLY_TO,
+            MessageHeaders.CORRELATION_ID);
+
+    private static final ByteString ONE = copyFromUtf8("1");
+    private static final ByteString QOS_NAME = copyFromUtf8(QOS);
+    private static final ByteString CLIENT_ID_NAME = copyFromUtf8(CLIENT_ID);
+    private static final List<Header> QOS_HEADERS =
+            List.of(header(QOS, copyFromUtf8("0")), header(QOS, ONE), header(QOS, copyFromUtf8("2")));
+
+    private MessageRecords() {}
+
+    public static NewRecord record(Message message) {
+        NewRecord.Builder record = NewRecord.newBuilder()
+                .setKey(copyFromUtf8(message.topic()))
+                .setValue(message.payload())
+                .addHeaders(QOS_HEADERS.get(message.qos()))
+                .addHeaders(
+                        Header.newBuilder().setNameBytes(CLIENT_ID_NAME).setValue(copyFromUtf8(message.publisher())));
+        if (message.retain()) record.addHeaders(header(RETAIN, ONE));
+        Message.Properties own = message.properties();
+        if (own.isText()) record.addHeaders(header(PAYLOAD_FORMAT, ONE));
+        if (own.expiresAtMillis() != 0)
+            record.addHeaders(header(MessageHeaders.EXPIRES_AT, copyFromUtf8(Long.toString(own.expiresAtMillis()))));
+        if (own.contentType() != null)
+            record.addHeaders(header(MessageHeaders.CONTENT_TYPE, copyFromUtf8(own.contentType())));
+        if (own.responseTopic() != null)
+            record.addHeaders(header(MessageHeaders.REPLY_TO, copyFromUtf8(own.responseTopic())));
+        if (own.correlationData() != null)
+            record.addHeaders(header(MessageHeaders.CORRELATION_ID, own.correlationData()));
+        for (UserProperty each : own.user()) {
+            boolean isReserved = each.name().startsWith(OWN_PREFIX) || COMMON.contains(each.name());
+            record.addHeaders(header(isReserved ? ESCAPE + each.name() : each.name(), copyFromUtf8(each.value())));
+        }
+        return record.build();
+    }
+
+    /** A record's MQTT topic: its key or, if that is no valid topic name, the name of the topic that stores it. */
+    public static String topic(String storedIn, ByteString recordKey) {
+        String key = text(recordKey);
+        return key != null && TopicFilters.isName(key) ? key : storedIn;
+    }
+
+    public static boolean isFromMqtt(FetchedRecord record) {
+        return record.getHeadersCount() > 0
+                && record.getHeaders(0).getNameBytes().equals(QOS_NAME);
+    }
+
+    /** A record from another door has QoS 2, so the subscription decides. Headers that MQTT cannot carry are left out. */
+    public static Message message(String topic, ByteString payload, List<Header> headers) {
+        int qos = 2;
+        boolean retain = false;
+        boolean isText = false;
+        long expiresAtMillis = 0;
+        String publisher = "";
+        String contentType = null;
+        String responseTopic = null;
+        ByteString correlationData = null;
+        List<UserProperty> user = new ArrayList<>(0);
+        for (Header header : headers) {
+            String name = header.getName();
+            if (name.equals(MessageHeaders.CORRELATION_ID) && header.getValue().size() <= TopicFilters.BYTES_MAX)
+                correlationData = header.getValue();
+            String value = text(header.getValue());
+            if (value == null) continue;
+            switch (name) {
+                case QOS -> qos = value.equals("0") ? 0 : value.equals("1") ? 1 : 2;
+                case RETAIN -> retain = value.equals("1");
+                case CLIENT_ID -> publisher = value;
+                case PAYLOAD_FORMAT -> isText = value.equals("1");
+                case MessageHeaders.EXPIRES_AT ->
+                    expiresAtMillis = Math.max(
+                            0,
+                            Math.min(MessageHeaders.NUMBER_MAX, Objects.requireNonNullElse(Longs.tryParse(value), 0L)));
+                case MessageHeaders.CONTENT_TYPE -> contentType = value;
+                case MessageHeaders.REPLY_TO -> responseTopic = TopicFilters.isName(value) ? value : null;
+                case MessageHeaders.CORRELATION_ID -> {}
+                default -> {
+                    String own = text(copyFromUtf8(name.startsWith(ESCAPE) ? name.substring(ESCAPE.length()) : name));
+                    if (own != null) user.add(new UserProperty(own, value));
+                }
+            }
+        }
+        Message.Properties properties = new Message.Properties(
+                isText, expiresAtMillis, contentType, responseTopic, correlationData, List.copyOf(user));
+        if (properties.equals(Message.Properties.NONE)) properties = Message.Properties.NONE;
+        return new Message(topic, payload, qos, retain, properties, publisher);
+    }
+
+    /** Null unless the bytes are a valid MQTT string. */
+    private static @Nullable String text(ByteString bytes) {
+        if (bytes.size() > TopicFilters.BYTES_MAX || !bytes.isValidUtf8()) return null;
+        String text = bytes.toStringUtf8();
+        return text.indexOf('\0') < 0 ? text : null;
+    }
+
+    private static Header header(String name, ByteString value) {
+        return Header.newBuilder().setName(name).setValue(value).build();
+    }
+}

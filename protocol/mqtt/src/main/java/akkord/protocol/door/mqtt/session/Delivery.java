@@ -1,0 +1,60 @@
+package akkord.protocol.door.mqtt.session;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.grpc.v1.MqttInFlight;
+import java.util.List;
+
+/** How one message goes to the client, and where it can be read again. It is kept until the client has acknowledged the message. */
+record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source source) {
+
+    /** A QoS 2 message that the client has received, so that only PUBREL is repeated. */
+    static final Delivery RELEASED = new Delivery(2, false, List.of(), new Released());
+
+    record WithMessage(Delivery delivery, Message message) {}
+
+    sealed interface Source {}
+
+    record Logged(TopicIdPartition partition, long offset) implements Source {}
+
+    record Retained(String topic) implements Source {}
+
+    /** Never stored: the subscription's queue delivers the message again. */
+    record Shared(Runnable acknowledge) implements Source {}
+
+    record Released() implements Source {}
+
+    static Delivery of(MqttInFlight stored) {
+        Source source =
+                switch (stored.getSourceCase()) {
+                    case RECORD ->
+                        new Logged(
+                                Offsets.partition(stored.getRecord()),
+                                stored.getRecord().getOffset());
+                    case RETAINED_TOPIC -> new Retained(stored.getRetainedTopic());
+                    case SOURCE_NOT_SET -> new Released();
+                };
+        return new Delivery(stored.getQos(), stored.getRetain(), stored.getSubscriptionIdentifiersList(), source);
+    }
+
+    MqttInFlight stored(int packetId) {
+        MqttInFlight.Builder stored = MqttInFlight.newBuilder()
+                .setPacketId(packetId)
+                .setQos(qos)
+                .setRetain(retain)
+                .addAllSubscriptionIdentifiers(subscriptionIds);
+        if (source instanceof Logged logged) stored.setRecord(Offsets.stored(logged.partition(), logged.offset()));
+        if (source instanceof Retained retained) stored.setRetainedTopic(retained.topic());
+        return stored.build();
+    }
+
+    boolean isReleased() {
+        return source instanceof Released;
+    }
+
+    /** The client has acknowledged the message, or will never get it. */
+    void complete() {
+        if (source instanceof Shared shared) shared.acknowledge().run();
+    }
+}

@@ -1,0 +1,30 @@
+package akkord.protocol.door.mqtt.session;
+
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.grpc.v1.MqttSlot;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A session's writes of messages. After an {@link Outcome.Unknown}, none of the session's later messages is written. */
+public interface Publishing {
+
+    /** Why the client may not publish the message: rights, size, or the limit of retained messages. */
+    @Nullable
+    Reason refusal(Message message);
+
+    /** Stores the message as its topic's retained message, after those of earlier calls. */
+    void retain(Message message, Consumer<Outcome> done);
+
+    /** Appends the message to its topic, after those of earlier calls. */
+    void append(Message message, Consumer<Outcome> done);
+
+    /** Gives the numbers for {@link #appendOnce}, or null if there are none now. A slot is used before the next is reserved. */
+    void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done);
+
+    /** Appends the message unless this or another node has appended one with the same slot. */
+    void appendOnce(Message message, MqttSlot slot, Consumer<Outcome> done);
+
+    /** Retains and appends the will of an earlier connection. Its rights were checked when that client connected. */
+    void publishWill(Message will, Consumer<Outcome> done);
+}

@@ -1,0 +1,66 @@
+package akkord.protocol.door.mqtt.session;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.services.fanout.core.Match;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A session's reads of messages. After a poll has found nothing, the shell calls {@link Session#advance} when there may be more. */
+public interface Subscribing {
+
+    /** A message of a shared subscription. It goes to another member unless it is acknowledged before this one leaves. */
+    record SharedDelivery(String filter, Message message, Runnable acknowledge) {}
+
+    /** Why the client may not subscribe to a valid filter, which may be shared. */
+    @Nullable
+    Reason refusal(String filter);
+
+    /** Why no session may get a further subscription now. */
+    @Nullable
+    Reason refusalToGrow();
+
+    /** @param storedIn the topic of the message's record; null for the topic to which it would be routed */
+    boolean mayReceive(Message message, @Nullable String storedIn);
+
+    /** Waits until the {@link #heads} have passed all messages that are committed now. */
+    void syncHeads(Runnable done);
+
+    /** Waits until this node has all retained messages that are committed now. */
+    void syncRetained(Runnable done);
+
+    /** The offsets up to which this node has read. */
+    Map<TopicIdPartition, Long> heads();
+
+    /** Continues at an earlier {@link #position}. Without this call the session starts at the heads, with its first filter. */
+    void resume(Map<TopicIdPartition, Long> position, List<String> filters);
+
+    /** A shared filter joins its subscription, and any other is matched from the {@link #position} on. */
+    void add(String filter);
+
+    void remove(String filter);
+
+    @Nullable
+    Match poll();
+
+    @Nullable
+    SharedDelivery pollShared();
+
+    /** For each partition, the offset below which all matches have been polled. */
+    Map<TopicIdPartition, Long> position();
+
+    /** Reads a message again. Gives null if its record was deleted or the client may no longer receive it. */
+    void read(TopicIdPartition partition, long offset, Consumer<@Nullable Message> done);
+
+    @Nullable
+    Message retained(String topic);
+
+    /** The next retained message that matches, in a fixed order of topics. @param after empty for the first */
+    @Nullable
+    Message nextRetained(String filter, String after);
+
+    void close();
+}

@@ -1,0 +1,308 @@
+package akkord.protocol.door.mqtt.session;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.ClientPacket;
+import akkord.protocol.door.mqtt.packet.ClientPacket.Filter;
+import akkord.protocol.door.mqtt.packet.ClientPacket.RetainHandling;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ReasonCode;
+import akkord.protocol.door.mqtt.packet.ServerPacket;
+import akkord.protocol.door.mqtt.packet.TopicFilters;
+import akkord.protocol.door.mqtt.session.Delivery.WithMessage;
+import akkord.protocol.door.mqtt.session.Subscribing.SharedDelivery;
+import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.grpc.v1.MqttSession;
+import akkord.protocol.grpc.v1.MqttStoredSubscription;
+import akkord.protocol.services.fanout.core.Match;
+import akkord.protocol.services.fanout.core.SharedRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A session's subscriptions, and the choice of its next message: retained messages first, then the log and the shared queues in turn. */
+final class Subscriptions {
+
+    /** Shared subscriptions use queues, which deliver at least once. */
+    private static final int SHARED_QOS_MAX = 1;
+
+    /** An estimate of the objects of one level of a filter. */
+    private static final int LEVEL_BYTES = 100;
+
+    private final SessionParts parts;
+    private final Subscribing source;
+    private final Map<String, Subscription> byFilter = new HashMap<>(2);
+
+    /** The filters whose retained messages are due, in the order of subscribing. */
+    private @Nullable ArrayDeque<String> retainedDue;
+
+    /** Messages of QoS 0 below these offsets were published while the client was offline, and are left out. */
+    private Map<TopicIdPartition, Long> offlineUntil = Map.of();
+
+    private long bytes;
+    private int retainedSyncs;
+    private int storedPositionHash;
+    private boolean isSharedTurn;
+
+    Subscriptions(SessionParts parts) {
+        this.parts = parts;
+        source = parts.subscribing();
+    }
+
+    /** Takes over the state of an earlier connection. Nothing is read before {@link #start}. */
+    void restore(MqttSession stored) {
+        for (MqttStoredSubscription each : stored.getSubscriptionsList()) {
+            Subscription subscription = new Subscription(each);
+            // A member that may not receive the messages would keep them from the other members.
+            if (!subscription.isShared() || source.refusal(subscription.filter) == null) put(subscription);
+        }
+        List<String> plain = byFilter.keySet().stream()
+                .filter(filter -> !TopicFilters.isShared(filter))
+                .toList();
+        if (plain.isEmpty()) return;
+        source.resume(Offsets.of(stored.getPositionList()), plain);
+        offlineUntil = source.heads();
+    }
+
+    void start() {
+        for (Subscription subscription : byFilter.values())
+            if (subscription.isShared()) source.add(subscription.filter);
+        if (retainedDue != null) syncRetained();
+    }
+
+    void store(MqttSession.Builder stored) {
+        Map<TopicIdPartition, Long> position = byFilter.isEmpty() ? Map.of() : source.position();
+        storedPositionHash = position.hashCode();
+        offlineUntil = beyond(offlineUntil, position);
+        for (Subscription subscription : byFilter.values()) {
+            if (!subscription.isShared()) subscription.start = beyond(subscription.start, position);
+            stored.addSubscriptions(subscription.stored());
+        }
+        if (parts.outbox().isPersistent()) stored.addAllPosition(Offsets.stored(position));
+    }
+
+    /** Whether the position differs from the last checkpoint's. A rare wrong answer only delays a checkpoint. */
+    boolean hasMoved() {
+        return !byFilter.isEmpty() && source.position().hashCode() != storedPositionHash;
+    }
+
+    /** An estimate of the subscriptions' heap. */
+    long bytes() {
+        return bytes;
+    }
+
+    /**
+     * Call once the heads are synced. The filters are added before the retained messages are synced, and a publisher retains a message
+     * before it appends it, so the subscriber gets the newest message of each topic in at least one of the two ways.
+     */
+    void subscribe(ClientPacket.Subscribe packet) {
+        Map<TopicIdPartition, Long> heads = source.heads();
+        Map<TopicIdPartition, Long> start = beyond(heads, source.position());
+        List<ReasonCode> codes = new ArrayList<>();
+        Reason firstRefusal = null;
+        boolean hasShared = false;
+        for (Filter filter : packet.filters()) {
+            Reason refusal = refusal(filter.text());
+            boolean isShared = TopicFilters.isShared(filter.text());
+            codes.add(refusal != null ? refusal.code() : add(filter, packet.identifier(), isShared ? heads : start));
+            if (firstRefusal == null) firstRefusal = refusal;
+            hasShared |= isShared;
+        }
+        if (firstRefusal != null) parts.link().log(firstRefusal);
+        if (retainedDue != null) syncRetained();
+        ServerPacket ack =
+                new ServerPacket.SubAck(packet.packetId(), codes, firstRefusal == null ? "" : firstRefusal.text());
+        // The node that fills a shared subscription's queue learns of its members from their checkpoints.
+        if (hasShared) parts.outbox().sendWhenStored(ack);
+        else acknowledge(ack);
+    }
+
+    void unsubscribe(ClientPacket.Unsubscribe packet) {
+        List<ReasonCode> codes = new ArrayList<>();
+        for (String filter : packet.filters()) {
+            Subscription removed = byFilter.remove(filter);
+            codes.add(removed == null ? ReasonCode.NO_SUBSCRIPTION_EXISTED : ReasonCode.SUCCESS);
+            if (removed == null) continue;
+            bytes -= weight(filter);
+            source.remove(filter);
+        }
+        acknowledge(new ServerPacket.UnsubAck(packet.packetId(), codes));
+    }
+
+    /** Null if there is no message now. */
+    @Nullable
+    WithMessage next() {
+        if (retainedSyncs > 0) return null;
+        WithMessage next = nextRetained();
+        if (next != null) return next;
+        isSharedTurn = !isSharedTurn;
+        next = isSharedTurn ? nextShared() : nextLogged();
+        if (next != null) return next;
+        return isSharedTurn ? nextLogged() : nextShared();
+    }
+
+    private @Nullable WithMessage nextRetained() {
+        while (retainedDue != null) {
+            Subscription subscription = byFilter.get(retainedDue.element());
+            String after = subscription == null ? null : subscription.retainedAfter;
+            Message message = after == null ? null : source.nextRetained(retainedDue.element(), after);
+            if (subscription != null) subscription.retainedAfter = message == null ? null : message.topic();
+            if (subscription == null || message == null) {
+                retainedDue.remove();
+                if (retainedDue.isEmpty()) retainedDue = null;
+                if (parts.outbox().isPersistent()) parts.outbox().checkpointSoon();
+            } else if (isWanted(message, null) && !(subscription.noLocal && isOwn(message))) {
+                int qos = Math.min(subscription.qos, message.qos());
+                return new WithMessage(
+                        new Delivery(qos, true, subscription.identifiers, new Delivery.Retained(message.topic())),
+                        message);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable WithMessage nextLogged() {
+        for (Match match = source.poll(); match != null; match = source.poll()) {
+            SharedRecord record = match.record();
+            Message message = record.decoded(Message.class, Subscriptions::message);
+            Delivery delivery = delivery(match, message);
+            if (delivery != null && isWanted(message, record.topic())) return new WithMessage(delivery, message);
+        }
+        return null;
+    }
+
+    /** One delivery for all matching subscriptions, with their highest QoS. Null if none of them wants the message. */
+    private @Nullable Delivery delivery(Match match, Message message) {
+        SharedRecord record = match.record();
+        int qos = -1;
+        boolean retain = false;
+        List<Integer> identifiers = List.of();
+        for (String filter : match.filters()) {
+            Subscription subscription = byFilter.get(filter);
+            if (subscription == null || isBelow(record, subscription.start)) continue;
+            if (subscription.noLocal && isOwn(message)) continue;
+            qos = Math.max(qos, Math.min(subscription.qos, message.qos()));
+            retain |= subscription.retainAsPublished && message.retain();
+            if (subscription.identifiers.isEmpty()) continue;
+            if (identifiers.isEmpty()) identifiers = new ArrayList<>(1);
+            identifiers.addAll(subscription.identifiers);
+        }
+        if (qos < 0 || (qos == 0 && isBelow(record, offlineUntil))) return null;
+        return new Delivery(qos, retain, identifiers, new Delivery.Logged(record.partition(), record.offset()));
+    }
+
+    private @Nullable WithMessage nextShared() {
+        for (SharedDelivery next = source.pollShared(); next != null; next = source.pollShared()) {
+            Subscription subscription = byFilter.get(next.filter());
+            Message message = next.message();
+            if (message.hasExpired(parts.link().nowMillis())) next.acknowledge().run();
+            else if (subscription != null) {
+                int qos = Math.min(subscription.qos, message.qos());
+                boolean retain = subscription.retainAsPublished && message.retain();
+                return new WithMessage(
+                        new Delivery(qos, retain, subscription.identifiers, new Delivery.Shared(next.acknowledge())),
+                        message);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Reason refusal(String filter) {
+        SessionSettings settings = parts.settings();
+        String problem = TopicFilters.problem(filter, settings.packets().topicLevelsMax())
+                .orElse(null);
+        if (problem != null) return new Reason(ReasonCode.TOPIC_FILTER_INVALID, problem);
+        boolean isFull = byFilter.size() >= settings.subscriptionsMax()
+                || bytes + weight(filter) > settings.subscriptionsBytesMax();
+        if (isFull && !byFilter.containsKey(filter))
+            return new Reason(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the session has too many or too long topic filters (akkord.mqtt.subscriptions-max, subscriptions-size-max)");
+        Reason refusal = source.refusal(filter);
+        return refusal != null || byFilter.containsKey(filter) ? refusal : source.refusalToGrow();
+    }
+
+    /** A subscription that replaces one of the same filter keeps its start, so that no message is lost (3.8.4). */
+    private ReasonCode add(Filter filter, int identifier, Map<TopicIdPartition, Long> start) {
+        Subscription replaced = byFilter.get(filter.text());
+        boolean isShared = TopicFilters.isShared(filter.text());
+        Subscription subscription = new Subscription(MqttStoredSubscription.newBuilder()
+                .setFilter(filter.text())
+                .setQos(isShared ? Math.min(filter.qos(), SHARED_QOS_MAX) : filter.qos())
+                .setNoLocal(filter.noLocal())
+                .setRetainAsPublished(filter.retainAsPublished())
+                .setIdentifier(identifier)
+                .build());
+        subscription.start = replaced == null ? start : replaced.start;
+        boolean wantsRetained = filter.retainHandling() == RetainHandling.ALWAYS
+                || (filter.retainHandling() == RetainHandling.IF_NEW && replaced == null);
+        if (wantsRetained && !isShared) subscription.retainedAfter = "";
+        else if (replaced != null) subscription.retainedAfter = replaced.retainedAfter;
+        put(subscription);
+        if (replaced == null) source.add(filter.text());
+        return ReasonCode.granted(subscription.qos);
+    }
+
+    private void put(Subscription subscription) {
+        Subscription replaced = byFilter.put(subscription.filter, subscription);
+        if (replaced == null) bytes += weight(subscription.filter);
+        if (subscription.retainedAfter == null || (replaced != null && replaced.retainedAfter != null)) return;
+        if (retainedDue == null) retainedDue = new ArrayDeque<>(1);
+        // Entries of removed subscriptions stay until their turn, which never comes if the client does not read.
+        if (retainedDue.size() > 2 * byFilter.size())
+            retainedDue.removeIf(filter -> !byFilter.containsKey(filter) || filter.equals(subscription.filter));
+        retainedDue.add(subscription.filter);
+    }
+
+    private void syncRetained() {
+        retainedSyncs++;
+        source.syncRetained(() -> {
+            retainedSyncs--;
+            parts.advance().run();
+        });
+    }
+
+    /** A session that ends with its connection stores its subscriptions only so that operators can list them. */
+    private void acknowledge(ServerPacket ack) {
+        parts.outbox().sendWhenSafe(ack);
+        if (!parts.outbox().isPersistent()) parts.outbox().checkpointSoon();
+    }
+
+    private boolean isWanted(Message message, @Nullable String storedIn) {
+        boolean hasExpired = message.properties().expiresAtMillis() != 0
+                && message.hasExpired(parts.link().nowMillis());
+        return !hasExpired && source.mayReceive(message, storedIn);
+    }
+
+    private boolean isOwn(Message message) {
+        return message.publisher().equals(parts.clientId());
+    }
+
+    private static Message message(SharedRecord shared) {
+        return MessageRecords.message(
+                shared.name(), shared.record().getValue(), shared.record().getHeadersList());
+    }
+
+    private static boolean isBelow(SharedRecord record, Map<TopicIdPartition, Long> offsets) {
+        return !offsets.isEmpty() && record.offset() < offsets.getOrDefault(record.partition(), 0L);
+    }
+
+    /** The offsets that the position has not reached. */
+    private static Map<TopicIdPartition, Long> beyond(
+            Map<TopicIdPartition, Long> offsets, Map<TopicIdPartition, Long> position) {
+        if (offsets.isEmpty()) return Map.of();
+        Map<TopicIdPartition, Long> left = new HashMap<>(offsets);
+        left.entrySet()
+                .removeIf(each -> Objects.requireNonNullElse(position.get(each.getKey()), 0L) >= each.getValue());
+        return Map.copyOf(left);
+    }
+
+    private static long weight(String filter) {
+        return 3L * filter.length() + LEVEL_BYTES * (2L + TopicFilters.levelCount(filter));
+    }
+}

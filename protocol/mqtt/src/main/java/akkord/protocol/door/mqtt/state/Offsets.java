@@ -1,0 +1,42 @@
+package akkord.protocol.door.mqtt.state;
+
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.grpc.v1.MqttOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Converts offsets to and from their stored form. */
+public final class Offsets {
+
+    private Offsets() {}
+
+    public static MqttOffset stored(TopicIdPartition partition, long offset) {
+        return MqttOffset.newBuilder()
+                .setTopicIdHigh(partition.topic().high())
+                .setTopicIdLow(partition.topic().low())
+                .setPartition(partition.partition())
+                .setOffset(offset)
+                .build();
+    }
+
+    public static List<MqttOffset> stored(Map<TopicIdPartition, Long> offsets) {
+        List<MqttOffset> stored = new ArrayList<>();
+        offsets.forEach((partition, offset) -> stored.add(stored(partition, offset)));
+        return stored;
+    }
+
+    public static TopicIdPartition partition(MqttOffset stored) {
+        return new TopicIdPartition(
+                new TopicId(stored.getTopicIdHigh(), stored.getTopicIdLow()), stored.getPartition());
+    }
+
+    /** The lowest offset of each partition. */
+    public static Map<TopicIdPartition, Long> of(List<MqttOffset> stored) {
+        Map<TopicIdPartition, Long> offsets = new HashMap<>();
+        for (MqttOffset each : stored) offsets.merge(partition(each), each.getOffset(), Math::min);
+        return offsets;
+    }
+}

@@ -1,0 +1,78 @@
+package akkord.protocol.door.mqtt.state;
+
+import akkord.protocol.door.mqtt.packet.ClientPacket;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.grpc.v1.MqttPresence;
+import akkord.protocol.grpc.v1.MqttPresence.Phase;
+import akkord.protocol.grpc.v1.MqttWill;
+import akkord.protocol.grpc.v1.NewRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored records of one connection that has claimed a client id.
+ *
+ * @param token random, and part of the records' keys, so that a late write cannot replace another connection's records
+ * @param presence {@link #NO_PRESENCE} if it was deleted or has not been read yet
+ */
+public record Owner(
+        long token, MqttPresence presence, @Nullable Checkpoint checkpoint) {
+
+    static final MqttPresence NO_PRESENCE =
+            MqttPresence.newBuilder().setGeneration(-1).build();
+
+    public long generation() {
+        return presence.getGeneration();
+    }
+
+    public boolean hasPresence() {
+        return generation() >= 0;
+    }
+
+    /** Whether the connection has taken over the session. */
+    public boolean isEstablished() {
+        return presence.getPhase() != Phase.PHASE_CLAIMED;
+    }
+
+    public boolean isOnline() {
+        return presence.getPhase() == Phase.PHASE_ONLINE;
+    }
+
+    public boolean hasExpired(long nowMillis) {
+        long seconds = Integer.toUnsignedLong(presence.getSessionExpirySeconds());
+        return seconds != ClientPacket.FOREVER_SECONDS && isOfflineFor(seconds, nowMillis);
+    }
+
+    public boolean isWillDue(long nowMillis) {
+        return presence.hasWill()
+                && (hasExpired(nowMillis)
+                        || isOfflineFor(
+                                Integer.toUnsignedLong(presence.getWill().getDelaySeconds()), nowMillis));
+    }
+
+    public Message will(long nowMillis) {
+        MqttWill will = presence.getWill();
+        NewRecord record = will.getMessage();
+        Message message =
+                MessageRecords.message(record.getKey().toStringUtf8(), record.getValue(), record.getHeadersList());
+        long expirySeconds = Integer.toUnsignedLong(will.getExpirySeconds());
+        return expirySeconds == 0 ? message : message.expiringAt(nowMillis + 1000 * expirySeconds);
+    }
+
+    /** The presence once the connection has ended. */
+    public MqttPresence.Builder offline(long nowMillis) {
+        MqttPresence.Builder next = presence.toBuilder();
+        return isOnline() ? next.setPhase(Phase.PHASE_OFFLINE).setSinceMs(nowMillis) : next;
+    }
+
+    /** This owner as it will be once its connection has ended. */
+    public Owner disconnected(long nowMillis) {
+        return new Owner(token, offline(nowMillis).build(), checkpoint);
+    }
+
+    /** Zero seconds have passed even if the clock of the node that wrote the presence is ahead. */
+    private boolean isOfflineFor(long seconds, long nowMillis) {
+        return presence.getPhase() == Phase.PHASE_OFFLINE
+                && (seconds == 0 || nowMillis - presence.getSinceMs() >= 1000 * seconds);
+    }
+}

@@ -1,0 +1,82 @@
+package akkord.protocol.door.mqtt.state;
+
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.grpc.v1.MqttNode;
+import akkord.protocol.grpc.v1.MqttPresence;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for sessions without a connection: marks those of dead nodes as offline, publishes wills, and deletes expired sessions and
+ * obsolete records. A session's last node does this while it lives, and the deputy otherwise. The reaper never writes a checkpoint, so
+ * acting on an outdated table cannot set a session back.
+ *
+ * @param isOpenHere whether a connection of this node has the token
+ * @param claimTimeoutMillis how long the claim of a dead node stays; its node may only seem dead, and still take over the session
+ */
+public record Reaper(Nodes nodes, LongPredicate isOpenHere, long claimTimeoutMillis) {
+
+    /**
+     * The shell publishes the will, if there is one, and then writes the changes. It reviews the client id again only when its table
+     * has them, or the task has failed.
+     */
+    public record Task(@Nullable Message will, List<StateChange> changes) {}
+
+    /** Null if this node has nothing to do for the client id now. */
+    public @Nullable Task review(Owners owners, long nowMillis) {
+        Owner current = owners.current();
+        boolean isMine = current != null && isResponsibleFor(current.presence());
+        List<StateChange> changes = new ArrayList<>(0);
+        boolean isClaimed = false;
+        for (Owner owner : owners.all()) {
+            if (current != null && owner.token() == current.token()) continue;
+            boolean isObsolete = !owner.hasPresence() || (current != null && owner.generation() < current.generation());
+            if (isObsolete ? isMine || (current == null && nodes.isDeputy()) : isAbandonedClaim(owner, nowMillis))
+                delete(owners, owner, changes);
+            else if (!isObsolete && nodes.isAlive(owner.presence().getNode())) isClaimed = true;
+        }
+        Message will = current != null && isMine ? review(owners, current, isClaimed, nowMillis, changes) : null;
+        return changes.isEmpty() ? null : new Task(will, changes);
+    }
+
+    /** The will is announced before it is published, so that a new connection can wait for it and publish its own messages after it. */
+    private @Nullable Message review(
+            Owners owners, Owner current, boolean isClaimed, long nowMillis, List<StateChange> changes) {
+        MqttPresence presence = current.presence();
+        if (current.isOnline() && isOpenHere.test(current.token())) return null;
+        StateKey key = StateKey.presence(owners.clientId(), current.token());
+        boolean isSender = presence.getWillSender().equals(nodes.self());
+        if (current.isOnline()) changes.add(key.set(current.offline(nowMillis).build()));
+        else if (isClaimed) {
+            if (isSender)
+                changes.add(key.set(presence.toBuilder().clearWillSender().build()));
+        } else if (current.isWillDue(nowMillis)) {
+            MqttPresence.Builder next = presence.toBuilder();
+            changes.add(key.set(
+                    (isSender ? next.clearWill().clearWillSender() : next.setWillSender(nodes.self())).build()));
+            if (isSender) return current.will(nowMillis);
+        } else if (current.hasExpired(nowMillis)) delete(owners, current, changes);
+        return null;
+    }
+
+    private boolean isResponsibleFor(MqttPresence presence) {
+        MqttNode sender = presence.getWillSender();
+        MqttNode node = presence.hasWillSender() && nodes.isAlive(sender) ? sender : presence.getNode();
+        return nodes.isAlive(node) ? node.equals(nodes.self()) : nodes.isDeputy();
+    }
+
+    private boolean isAbandonedClaim(Owner owner, long nowMillis) {
+        MqttPresence claim = owner.presence();
+        if (claim.getNode().equals(nodes.self())) return !isOpenHere.test(owner.token());
+        return !nodes.isAlive(claim.getNode())
+                && nodes.isDeputy()
+                && nowMillis - claim.getSinceMs() >= claimTimeoutMillis;
+    }
+
+    private static void delete(Owners owners, Owner owner, List<StateChange> changes) {
+        changes.add(StateKey.presence(owners.clientId(), owner.token()).delete());
+        changes.add(StateKey.session(owners.clientId(), owner.token()).delete());
+    }
+}

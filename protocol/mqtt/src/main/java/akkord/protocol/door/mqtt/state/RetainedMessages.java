@@ -1,0 +1,123 @@
+package akkord.protocol.door.mqtt.state;
+
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.TopicFilters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's copy of the retained messages. Topics are sorted level by level, so a search skips the subtrees that cannot match, as in
+ * a trie, and a subscriber can continue after the last topic that it got. Any thread.
+ */
+public final class RetainedMessages {
+
+    /** Replaces '/' in the keys. It sorts before every character of a topic, so a topic's subtree follows it directly. */
+    private static final char SEPARATOR = '\0';
+
+    /** Appended to a key, sorts after the key's whole subtree and before everything else that follows. */
+    private static final char AFTER_SUBTREE = '\1';
+
+    /** One level below a prefix. @param message null if only deeper topics have one */
+    public record Level(String name, @Nullable Message message, boolean hasChildren) {}
+
+    private final NavigableMap<String, Message> byKey = new ConcurrentSkipListMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicInteger count = new AtomicInteger();
+
+    /** A message with an empty payload removes the topic's retained message. */
+    public void set(Message message) {
+        String key = key(message.topic());
+        boolean removes = message.payload().isEmpty();
+        account(removes ? byKey.remove(key) : byKey.put(key, message), -1);
+        if (!removes) account(message, 1);
+    }
+
+    public @Nullable Message get(String topic) {
+        return byKey.get(key(topic));
+    }
+
+    /** The first message that matches the filter, after the topic {@code after}; from the beginning if that is empty. */
+    public @Nullable Message next(String filter, String after) {
+        List<String> levels = TopicFilters.levels(filter);
+        Map.Entry<String, Message> entry = byKey.higherEntry(key(after));
+        while (entry != null) {
+            String seek = skip(levels, entry.getKey());
+            if (seek == null) return entry.getValue();
+            entry = seek.isEmpty() ? null : byKey.ceilingEntry(seek);
+        }
+        return null;
+    }
+
+    /** @param prefix empty, or a topic followed by '/' */
+    public List<Level> levels(String prefix, @Nullable String after, int most) {
+        String start = key(prefix);
+        List<Level> levels = new ArrayList<>();
+        String key = byKey.ceilingKey(after == null ? start : start + after + AFTER_SUBTREE);
+        while (key != null && key.startsWith(start) && levels.size() < most) {
+            String own = key.substring(0, levelEnd(key, start.length()));
+            String child = byKey.higherKey(own);
+            levels.add(new Level(
+                    own.substring(start.length()), byKey.get(own), child != null && child.startsWith(own + SEPARATOR)));
+            key = byKey.ceilingKey(own + AFTER_SUBTREE);
+        }
+        return levels;
+    }
+
+    public void removeExpired(long nowMillis) {
+        byKey.forEach((key, message) -> {
+            if (message.hasExpired(nowMillis) && byKey.remove(key, message)) account(message, -1);
+        });
+    }
+
+    public void clear() {
+        byKey.keySet().forEach(key -> account(byKey.remove(key), -1));
+    }
+
+    /** An estimate of the heap. */
+    public long bytes() {
+        return bytes.get();
+    }
+
+    public int count() {
+        return count.get();
+    }
+
+    /** Null if the key matches. Otherwise the lowest later key that may match, or the empty string if none can. */
+    private static @Nullable String skip(List<String> filter, String key) {
+        int at = 0;
+        for (int index = 0; index < filter.size(); index++) {
+            String wanted = filter.get(index);
+            boolean isWildcard = wanted.equals("+") || wanted.equals("#");
+            if (index == 0 && isWildcard && key.startsWith("$")) return String.valueOf((char) ('$' + 1));
+            if (wanted.equals("#")) return null;
+            if (at > key.length()) return key + SEPARATOR;
+            int end = levelEnd(key, at);
+            int order = isWildcard ? 0 : key.substring(at, end).compareTo(wanted);
+            if (order < 0) return key.substring(0, at) + wanted;
+            if (order > 0) return index == 0 ? "" : key.substring(0, at - 1) + AFTER_SUBTREE;
+            at = end + 1;
+        }
+        return at > key.length() ? null : key.substring(0, at - 1) + AFTER_SUBTREE;
+    }
+
+    private static int levelEnd(String key, int from) {
+        int end = key.indexOf(SEPARATOR, from);
+        return end < 0 ? key.length() : end;
+    }
+
+    private static String key(String topic) {
+        return topic.replace('/', SEPARATOR);
+    }
+
+    private void account(@Nullable Message message, int sign) {
+        if (message == null) return;
+        bytes.addAndGet(sign * (message.weight() + message.topic().length()));
+        count.addAndGet(sign);
+    }
+}

@@ -1,0 +1,78 @@
+package akkord.protocol.door.mqtt.state;
+
+import akkord.protocol.grpc.v1.MqttRule;
+import com.google.common.base.Splitter;
+import com.google.protobuf.MessageLite;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A key of the state topic, written as its three parts with U+0000 between them, which no MQTT string contains.
+ *
+ * @param name a client id, a filter, or a node's id
+ * @param qualifier a connection's token, a route's topic, or a rule's principal; otherwise empty
+ */
+public record StateKey(Kind kind, String name, String qualifier) {
+
+    /** The stored form is the name in lower case. */
+    public enum Kind {
+        PRESENCE,
+        SESSION,
+        ROUTE,
+        RULE,
+        NODE,
+        SHARE
+    }
+
+    public static StateKey presence(String clientId, long token) {
+        return new StateKey(Kind.PRESENCE, clientId, HexFormat.of().toHexDigits(token));
+    }
+
+    public static StateKey session(String clientId, long token) {
+        return new StateKey(Kind.SESSION, clientId, HexFormat.of().toHexDigits(token));
+    }
+
+    public static StateKey route(String filter, String topic) {
+        return new StateKey(Kind.ROUTE, filter, topic);
+    }
+
+    public static StateKey rule(MqttRule rule) {
+        return new StateKey(Kind.RULE, rule.getFilter(), rule.getPrincipal());
+    }
+
+    public static StateKey node(int id) {
+        return new StateKey(Kind.NODE, Integer.toString(id), "");
+    }
+
+    public static StateKey share(String sharedFilter) {
+        return new StateKey(Kind.SHARE, sharedFilter, "");
+    }
+
+    /** Empty for a key of a kind that this version does not know. */
+    public static Optional<StateKey> parse(String text) {
+        List<String> parts = Splitter.on('\0').splitToList(text);
+        if (parts.size() == 3)
+            for (Kind kind : Kind.values())
+                if (kind.name().equalsIgnoreCase(parts.get(0)))
+                    return Optional.of(new StateKey(kind, parts.get(1), parts.get(2)));
+        return Optional.empty();
+    }
+
+    public String text() {
+        return kind.name().toLowerCase(Locale.ROOT) + '\0' + name + '\0' + qualifier;
+    }
+
+    public StateChange set(MessageLite value) {
+        return new StateChange(this, value.toByteString());
+    }
+
+    public StateChange delete() {
+        return new StateChange(this, null);
+    }
+
+    long token() {
+        return HexFormat.fromHexDigitsToLong(qualifier);
+    }
+}

@@ -1,0 +1,174 @@
+package akkord.protocol.door.mqtt.simulation;
+
+import akkord.protocol.door.mqtt.state.Owner;
+import akkord.protocol.door.mqtt.state.Owners;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One history: three nodes and three clients under random faults, then a calm, after which the promises are checked. */
+final class Cluster {
+
+    private static final int STEPS = 1500;
+    private static final int RETAINED = 6;
+
+    final List<Node> nodes = new ArrayList<>();
+    final List<Client> clients = new ArrayList<>();
+    final Map<String, Client.Sent> byPayload = new HashMap<>();
+    final Logs logs;
+
+    /** No node freezes or is wrongly suspected, no write fails or is late, and no timeout passes while work is left. */
+    final boolean isPunctual;
+
+    boolean hasFailingWrites;
+    private final World world;
+    private long epochs;
+
+    Cluster(long seed, Fault fault) {
+        world = new World(seed, fault);
+        logs = new Logs(world, () -> nodes.forEach(Node::onAppend));
+        isPunctual = world.oneIn(4);
+        hasFailingWrites = !isPunctual;
+        for (int number = 0; number < RETAINED; number++)
+            logs.retain(Client.message("kept/" + number, "kept " + number, 2, true));
+        for (int id = 0; id < 3; id++) nodes.add(new Node(world, this, id, ++epochs));
+        for (String id : List.of("a", "b", "c")) clients.add(new Client(world, this, id));
+    }
+
+    void run() {
+        for (int step = 0; step < STEPS; step++) if (world.oneIn(8) || !world.step()) disturb();
+        calmDown();
+        clients.forEach(this::checkMessages);
+        killAllConnections();
+        clients.forEach(this::checkWills);
+        checkTables();
+    }
+
+    private void disturb() {
+        Client client = world.anyOf(clients);
+        Node node = world.anyOf(nodes);
+        int choice = world.random.nextInt(100);
+        if (!client.hasSocket() && !node.isDead) client.connect(node);
+        else if (choice < 66) client.publish();
+        else if (choice < 70) node.hasSlowWrites = !node.hasSlowWrites && !node.isDead;
+        else if (choice < 77) client.lose();
+        else if (choice < 79) client.disconnect();
+        else if (choice < 83) killOrRestart(node);
+        else if (choice < 86) compact();
+        else if (choice < 89) nodes.forEach(Node::sweep);
+        else if (isPunctual) return;
+        else if (choice < 94) world.pass(world.random.nextInt(2500));
+        else if (choice < 97) {
+            node.isFrozen = !node.isFrozen && !node.isDead;
+            world.trace("node", node.self(), "is frozen:", node.isFrozen);
+            if (node.isFrozen) clients.forEach(each -> each.loseIfAt(node));
+        } else node.isSuspected = !node.isSuspected;
+    }
+
+    private void killOrRestart(Node node) {
+        world.trace(node.isDead ? "restarting" : "killing", node.self());
+        if (node.isDead)
+            nodes.set(node.self().getId(), new Node(world, this, node.self().getId(), ++epochs));
+        else {
+            node.kill();
+            node.isSuspected = isPunctual || world.oneIn(2);
+            clients.forEach(client -> client.loseIfAt(node));
+        }
+    }
+
+    /** The topic's compaction lag keeps the records that a running node has not read. */
+    private void compact() {
+        logs.compactState(nodes.stream()
+                .filter(node -> !node.isDead)
+                .mapToLong(node -> node.stateOffset)
+                .min()
+                .orElse(logs.stateEnd));
+    }
+
+    private void calmDown() {
+        world.trace("the faults end");
+        hasFailingWrites = false;
+        for (Node node : List.copyOf(nodes)) {
+            node.isFrozen = false;
+            node.hasSlowWrites = false;
+            node.isSuspected = false;
+            if (node.isDead) killOrRestart(node);
+        }
+        for (int round = 0; round < 8; round++) {
+            for (Client client : clients) if (!client.hasSocket()) client.connect(world.anyOf(nodes));
+            rest(2500);
+        }
+    }
+
+    /** One node dies for good, with its clients. The other clients close their sockets. */
+    private void killAllConnections() {
+        Node victim = world.anyOf(nodes);
+        killOrRestart(victim);
+        victim.isSuspected = true;
+        for (Client client : clients) client.sockets.forEach(Connection::closeFromClient);
+        rest(2500);
+        rest(Node.CLAIM_TIMEOUT_MILLIS);
+        rest(2500);
+    }
+
+    private void rest(long millis) {
+        world.settle();
+        world.pass(millis);
+        nodes.forEach(Node::sweep);
+        world.settle();
+    }
+
+    private void checkMessages(Client client) {
+        world.check(client.isIdle(), client.id, "is not served although nothing fails");
+        for (int number = 0; number < RETAINED; number++)
+            world.check(client.received.containsKey("kept " + number), client.id, "lacks the retained message", number);
+        List<String> log = logs.payloadsOf(client.id);
+        for (Client.Sent sent : client.sent) {
+            int copies = Collections.frequency(log, sent.payload());
+            world.check(
+                    copies == 1 || (copies > 1 && sent.message.qos() == 1),
+                    "the log has",
+                    copies,
+                    "copies of",
+                    sent.payload());
+            for (Client subscriber : sent.dueTo)
+                world.check(
+                        subscriber.received.containsKey(sent.payload()), subscriber.id, "never gets", sent.payload());
+        }
+    }
+
+    private void checkWills(Client client) {
+        List<String> log = logs.payloadsOf(client.id);
+        for (int number : client.willsDue)
+            world.check(log.contains(client.will(number)), client.will(number), "is not published");
+        if (!isPunctual) return;
+        for (int number : client.willsDue)
+            for (Client.Sent sent : client.sent)
+                world.check(
+                        client.firstSentOn.getOrDefault(sent.number, 0) <= number
+                                || log.lastIndexOf(client.will(number)) < log.indexOf(sent.payload()),
+                        client.will(number),
+                        "follows the later connection's message",
+                        sent.payload());
+    }
+
+    /** Also for a node that starts from the compacted topic. */
+    private void checkTables() {
+        compact();
+        List<Node> readers =
+                new ArrayList<>(nodes.stream().filter(node -> !node.isDead).toList());
+        readers.add(new Node(world, this, 0, ++epochs));
+        for (Client client : clients) {
+            Owners owners = readers.get(0).table.get(client.id);
+            Owner current = owners.current();
+            world.check(
+                    owners.all().size() == 1 && current != null && !current.isOnline(),
+                    "records are left over:",
+                    owners);
+            for (Node reader : readers)
+                world.check(reader.table.get(client.id).equals(owners), "the nodes disagree about", client.id);
+        }
+    }
+}

@@ -1,0 +1,370 @@
+package akkord.protocol.door.mqtt.simulation;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.ClientPacket;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.packet.PacketLimits;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ServerPacket;
+import akkord.protocol.door.mqtt.session.ClientLink;
+import akkord.protocol.door.mqtt.session.Identity;
+import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.session.Publishing;
+import akkord.protocol.door.mqtt.session.Session;
+import akkord.protocol.door.mqtt.session.SessionSettings;
+import akkord.protocol.door.mqtt.session.StateLog;
+import akkord.protocol.door.mqtt.session.Subscribing;
+import akkord.protocol.door.mqtt.state.Checkpoint;
+import akkord.protocol.door.mqtt.state.Owner;
+import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.StateChange;
+import akkord.protocol.door.mqtt.state.StateKey;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.MqttInFlight;
+import akkord.protocol.grpc.v1.MqttNode;
+import akkord.protocol.grpc.v1.MqttSession;
+import akkord.protocol.grpc.v1.MqttSlot;
+import akkord.protocol.services.fanout.core.Inbox;
+import akkord.protocol.services.fanout.core.Match;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A socket, and the shell of a real {@link Session} on a simulated node. The {@link Fault}s are planted here. */
+final class Connection implements ClientLink, StateLog, Publishing {
+
+    static final SessionSettings SETTINGS = new SessionSettings(
+            new PacketLimits(1 << 20, 1 << 16, 16, 16, 16),
+            100,
+            3,
+            4,
+            16,
+            1 << 20,
+            1000,
+            0,
+            ClientPacket.FOREVER_SECONDS,
+            1000,
+            2000,
+            false);
+
+    final long token;
+    final Node node;
+    private final World world;
+    private final Logs logs;
+    private final String clientId;
+    private final Session session;
+    private final Consumer<ServerPacket> client;
+    private final Runnable onClosed;
+    private final World.Channel toServer;
+    private final World.Channel toClient;
+    private final Queue<ClientPacket> undecoded = new ArrayDeque<>();
+    private final Map<Integer, MqttInFlight> beforePubRec = new HashMap<>();
+    private @Nullable Owners lastOwners;
+    private long producerId = -1;
+    private int nextSequence;
+    private int unread;
+    private boolean isBroken;
+    private boolean isCut;
+    private boolean hasInputEnded;
+
+    Connection(Node node, ClientPacket.Connect connect, Consumer<ServerPacket> client, Runnable onClosed) {
+        this.node = node;
+        this.client = client;
+        this.onClosed = onClosed;
+        world = node.world;
+        logs = node.cluster.logs;
+        token = world.random.nextLong();
+        clientId = connect.clientId();
+        toServer = world.channel(() -> true);
+        toClient = world.channel(() -> true);
+        session = new Session(
+                connect,
+                new Identity(clientId, token, node.self(), "User:a", ""),
+                SETTINGS,
+                this,
+                this,
+                this,
+                new Reads());
+        toServer.add(() -> run(() -> {
+            node.connections.put(token, this);
+            session.start();
+        }));
+    }
+
+    void fromClient(ClientPacket packet) {
+        if (!isCut) toServer.add(() -> run(() -> undecoded.add(packet)));
+    }
+
+    /** The client closes the socket after what it has sent. */
+    void closeFromClient() {
+        toServer.add(() -> run(() -> hasInputEnded = node.connections.containsKey(token)));
+        isCut = true;
+        toClient.clear();
+    }
+
+    /** The packets on their way are lost, and the node does not notice until {@link #closeFromClient}. */
+    void cut() {
+        isCut = true;
+        toServer.clear();
+        toClient.clear();
+    }
+
+    void onOwners(Owners owners) {
+        lastOwners = owners;
+        Owner own = owners.of(token);
+        boolean isBlind = world.fault == Fault.IGNORES_NEWER_CLAIMS && own != null && own.isOnline();
+        session.onOwners(isBlind ? new Owners(clientId, List.of(own)) : owners);
+        decode();
+    }
+
+    @Override
+    public long nowMillis() {
+        return world.nowMillis;
+    }
+
+    @Override
+    public void after(long delayMillis, Runnable task) {
+        world.after(delayMillis, () -> run(task));
+    }
+
+    @Override
+    public void send(ServerPacket packet) {
+        unread++;
+        if (isCut) return;
+        toClient.add(() -> {
+            if (unread-- >= 4) run(session::advance);
+            client.accept(packet);
+        });
+    }
+
+    @Override
+    public boolean isWritable() {
+        return unread < 4;
+    }
+
+    @Override
+    public void close() {
+        if (!isCut) toClient.add(onClosed);
+    }
+
+    @Override
+    public void log(Reason reason) {}
+
+    @Override
+    public void write(List<StateChange> changes, Runnable onFailure) {
+        List<StateChange> written = changes.stream().map(this::withFault).toList();
+        node.write(node.toState, () -> false, () -> logs.write(written), outcome -> {
+            if (!(outcome instanceof Outcome.Written)) run(onFailure);
+        });
+    }
+
+    @Override
+    public boolean isAlive(MqttNode other) {
+        return world.fault != Fault.SKIPS_HANDOVER && node.isAlive(other);
+    }
+
+    @Override
+    public void release() {
+        node.post(() -> {
+            node.connections.remove(token);
+            node.review(clientId);
+        });
+    }
+
+    @Override
+    public @Nullable Reason refusal(Message message) {
+        return null;
+    }
+
+    @Override
+    public void retain(Message message, Consumer<Outcome> done) {
+        publish(node.toRetained, () -> logs.retain(message), done);
+    }
+
+    @Override
+    public void append(Message message, Consumer<Outcome> done) {
+        boolean isEarly = world.fault == Fault.ACKNOWLEDGES_BEFORE_WRITING;
+        publish(node.toMessages, () -> logs.append(message), isEarly ? late -> {} : done);
+        if (isEarly) run(() -> done.accept(Outcome.WRITTEN));
+    }
+
+    @Override
+    public void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
+        if (producerId < 0) producerId = logs.producerIds++;
+        MqttSlot slot = MqttSlot.newBuilder()
+                .setPacketId(packetId)
+                .setProducerId(producerId)
+                .setSequence(nextSequence)
+                .build();
+        run(() -> done.accept(slot));
+    }
+
+    @Override
+    public void appendOnce(Message message, MqttSlot slot, Consumer<Outcome> done) {
+        publish(node.toMessages, () -> logs.appendOnce(message, slot), outcome -> {
+            if (slot.getProducerId() == producerId) nextSequence++;
+            done.accept(outcome);
+        });
+    }
+
+    @Override
+    public void publishWill(Message will, Consumer<Outcome> done) {
+        publish(node.toMessages, () -> logs.append(will), done);
+    }
+
+    private void publish(World.Channel channel, Runnable append, Consumer<Outcome> done) {
+        node.write(channel, () -> isBroken, append, outcome -> {
+            isBroken |= outcome instanceof Outcome.Unknown;
+            run(() -> done.accept(outcome));
+        });
+    }
+
+    private void run(Runnable task) {
+        node.post(() -> {
+            task.run();
+            decode();
+        });
+    }
+
+    private void decode() {
+        while (!undecoded.isEmpty() && session.wantsPackets()) {
+            session.onPacket(undecoded.remove());
+            if (undecoded.isEmpty() || !session.wantsPackets() || world.oneIn(2)) session.advance();
+        }
+        if (hasInputEnded && undecoded.isEmpty()) session.end(null);
+    }
+
+    private StateChange withFault(StateChange change) {
+        ByteString value = change.value();
+        if (world.fault == Fault.NONE || change.key().kind() != StateKey.Kind.SESSION || value == null) return change;
+        MqttSession.Builder stored;
+        try {
+            stored = MqttSession.parseFrom(value).toBuilder();
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new AssertionError(impossible);
+        }
+        switch (world.fault) {
+            case FORGETS_RECEIVED_IDS -> stored.clearReceived();
+            case FORGETS_IN_FLIGHT -> stored.clearInFlight();
+            case FORGETS_DUE_RETAINED ->
+                stored.getSubscriptionsBuilderList().forEach(each -> each.clearRetainedAfter());
+            case FORGETS_PUBREC -> {
+                for (MqttInFlight.Builder each : stored.getInFlightBuilderList()) {
+                    if (each.hasRecord()) beforePubRec.put(each.getPacketId(), each.build());
+                    else
+                        each.mergeFrom(
+                                beforePubRec.getOrDefault(each.getPacketId(), MqttInFlight.getDefaultInstance()));
+                }
+            }
+            case TRUSTS_UNREAD_CHECKPOINTS -> confirm(new Checkpoint(stored.getSequence(), value, List.of()));
+            default -> {}
+        }
+        return change.key().set(stored.build());
+    }
+
+    private void confirm(Checkpoint checkpoint) {
+        Owner own = lastOwners == null ? null : lastOwners.of(token);
+        if (own != null && own.isOnline())
+            run(() -> session.onOwners(new Owners(clientId, List.of(new Owner(token, own.presence(), checkpoint)))));
+    }
+
+    private final class Reads implements Subscribing {
+        private @Nullable Inbox inbox;
+
+        @Override
+        public @Nullable Reason refusal(String filter) {
+            return null;
+        }
+
+        @Override
+        public @Nullable Reason refusalToGrow() {
+            return null;
+        }
+
+        @Override
+        public boolean mayReceive(Message message, @Nullable String storedIn) {
+            return true;
+        }
+
+        @Override
+        public void syncHeads(Runnable done) {
+            run(() -> {
+                node.readMessages();
+                run(done);
+            });
+        }
+
+        @Override
+        public void syncRetained(Runnable done) {
+            run(() -> {
+                node.readRetained();
+                run(done);
+            });
+        }
+
+        @Override
+        public Map<TopicIdPartition, Long> heads() {
+            return node.dispatcher.heads();
+        }
+
+        @Override
+        public void resume(Map<TopicIdPartition, Long> position, List<String> filters) {
+            inbox = node.dispatcher.resume(position, filters, () -> run(session::advance));
+        }
+
+        @Override
+        public void add(String filter) {
+            if (inbox == null) inbox = node.dispatcher.open(() -> run(session::advance));
+            node.dispatcher.addFilter(inbox, filter);
+        }
+
+        @Override
+        public void remove(String filter) {
+            if (inbox != null) node.dispatcher.removeFilter(inbox, filter);
+        }
+
+        @Override
+        public @Nullable Match poll() {
+            return inbox == null ? null : node.dispatcher.poll(inbox);
+        }
+
+        @Override
+        public @Nullable SharedDelivery pollShared() {
+            return null;
+        }
+
+        @Override
+        public Map<TopicIdPartition, Long> position() {
+            return inbox == null || world.fault == Fault.STORES_HEADS ? heads() : node.dispatcher.position(inbox);
+        }
+
+        @Override
+        public void read(TopicIdPartition partition, long offset, Consumer<@Nullable Message> done) {
+            FetchedRecord record = node.log(partition).get((int) offset);
+            run(() -> done.accept(MessageRecords.message(
+                    record.getKey().toStringUtf8(), record.getValue(), record.getHeadersList())));
+        }
+
+        @Override
+        public @Nullable Message retained(String topic) {
+            return node.retained.get(topic);
+        }
+
+        @Override
+        public @Nullable Message nextRetained(String filter, String after) {
+            return node.retained.next(filter, after);
+        }
+
+        @Override
+        public void close() {
+            if (inbox != null) node.dispatcher.close(inbox);
+        }
+    }
+}

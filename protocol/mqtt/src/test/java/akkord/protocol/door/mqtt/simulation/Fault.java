@@ -1,0 +1,28 @@
+package akkord.protocol.door.mqtt.simulation;
+
+/** Bugs that the simulation must find. Each is planted between a session and the simulated cluster. */
+enum Fault {
+    NONE,
+    /** PUBACK is sent before the message is in the log. */
+    ACKNOWLEDGES_BEFORE_WRITING,
+    /** A QoS 2 message is written again although its slot was used. */
+    IGNORES_SLOTS,
+    /** A checkpoint lacks the ids of QoS 2 messages that wait for PUBREL. */
+    FORGETS_RECEIVED_IDS,
+    /** A checkpoint lacks the messages that the client has not acknowledged. */
+    FORGETS_IN_FLIGHT,
+    /** A checkpoint does not show that the client has sent PUBREC. */
+    FORGETS_PUBREC,
+    /** A checkpoint does not show that retained messages are still due. */
+    FORGETS_DUE_RETAINED,
+    /** A checkpoint has the node's position instead of the session's. */
+    STORES_HEADS,
+    /** A session acts on a checkpoint that it has not read back. */
+    TRUSTS_UNREAD_CHECKPOINTS,
+    /** A connection carries on after a newer claim. */
+    IGNORES_NEWER_CLAIMS,
+    /** A new connection does not wait for a will that another node is publishing. */
+    SKIPS_HANDOVER,
+    /** No node looks after the sessions of a dead one. */
+    HAS_NO_DEPUTY
+}

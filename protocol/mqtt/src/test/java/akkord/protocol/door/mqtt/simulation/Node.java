@@ -1,0 +1,220 @@
+package akkord.protocol.door.mqtt.simulation;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.state.Nodes;
+import akkord.protocol.door.mqtt.state.Owner;
+import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.Reaper;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.door.mqtt.state.SessionTable;
+import akkord.protocol.door.mqtt.state.StateChange;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.MqttNode;
+import akkord.protocol.services.fanout.core.Dispatcher;
+import akkord.protocol.services.fanout.core.FilterSyntax;
+import akkord.protocol.services.fanout.core.HeldBytes;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** One process of a node, with the real table of sessions, reaper, retained messages and dispatcher. */
+final class Node implements Nodes {
+
+    static final long CLAIM_TIMEOUT_MILLIS = 600_000;
+
+    final World world;
+    final Cluster cluster;
+    final SessionTable table = new SessionTable();
+    final RetainedMessages retained = new RetainedMessages();
+    final Map<Long, Connection> connections = new LinkedHashMap<>();
+    final Dispatcher dispatcher;
+
+    /** The node's own thread. */
+    final World.Channel loop;
+
+    /** Writes on their way to the state topic, and to the other topics. */
+    final World.Channel toState;
+
+    final World.Channel toMessages;
+    final World.Channel toRetained;
+    private final World.Channel stateReads;
+    private final World.Channel messageReads;
+    private final MqttNode self;
+    private final Reaper reaper;
+    private final Set<String> reviewing = new HashSet<>();
+    long stateOffset;
+    int retainedOffset;
+    boolean isFrozen;
+    boolean isDead;
+    boolean hasSlowWrites;
+
+    /** Whether the other nodes take it for dead. */
+    boolean isSuspected;
+
+    Node(World world, Cluster cluster, int id, long epoch) {
+        this.world = world;
+        this.cluster = cluster;
+        self = MqttNode.newBuilder().setId(id).setEpoch(epoch).build();
+        loop = world.channel(this::isRunning);
+        stateReads = world.channel(this::isRunning);
+        messageReads = world.channel(this::isRunning);
+        toState = world.channel(() -> !isFrozen);
+        toMessages = world.channel(() -> !isFrozen && !hasSlowWrites);
+        toRetained = world.channel(() -> !isFrozen);
+        reaper = new Reaper(this, connections::containsKey, CLAIM_TIMEOUT_MILLIS);
+        dispatcher = new Dispatcher(
+                FilterSyntax.MQTT, (topic, record) -> record.getKey().toStringUtf8(), new HeldBytes(8000, 2000));
+        for (TopicIdPartition partition : Logs.PARTITIONS)
+            dispatcher.addPartition("mqtt", partition, 0, log(partition).size());
+        readState();
+        readRetained();
+        table.loaded();
+    }
+
+    @Override
+    public MqttNode self() {
+        return self;
+    }
+
+    @Override
+    public boolean isAlive(MqttNode other) {
+        Node node = cluster.nodes.get(other.getId());
+        return other.equals(self) || (node.self.equals(other) && !node.isSuspected);
+    }
+
+    @Override
+    public boolean isDeputy() {
+        return world.fault != Fault.HAS_NO_DEPUTY
+                && cluster.nodes.subList(0, self.getId()).stream().noneMatch(node -> isAlive(node.self));
+    }
+
+    boolean isRunning() {
+        return !isFrozen && !isDead;
+    }
+
+    /** The writes that have left the node may still arrive. */
+    void kill() {
+        isDead = true;
+        isFrozen = false;
+        hasSlowWrites = false;
+        for (World.Channel writes : List.of(toState, toMessages, toRetained)) {
+            if (world.oneIn(2)) writes.clear();
+            else if (cluster.isPunctual) writes.runAll();
+        }
+        List.of(loop, stateReads, messageReads).forEach(World.Channel::clear);
+    }
+
+    void post(Runnable task) {
+        if (!isDead)
+            loop.add(() -> {
+                task.run();
+                dispatch();
+            });
+    }
+
+    void onAppend() {
+        if (isDead) return;
+        stateReads.add(this::readState);
+        messageReads.add(this::readMessages);
+    }
+
+    /** A write may fail, before or after it has reached the log. Then the sender's later writes fail too. */
+    void write(World.Channel channel, BooleanSupplier isBroken, Runnable append, Consumer<Outcome> done) {
+        channel.add(() -> {
+            boolean fails = isBroken.getAsBoolean() || (cluster.hasFailingWrites && world.oneIn(60));
+            if (!isBroken.getAsBoolean() && (!fails || world.oneIn(2))) append.run();
+            done.accept(fails ? new Outcome.Unknown("the write has timed out") : Outcome.WRITTEN);
+        });
+    }
+
+    void sweep() {
+        post(() -> List.copyOf(table.from("")).forEach(owners -> review(owners.clientId())));
+    }
+
+    void review(String clientId) {
+        Reaper.Task task = reviewing.contains(clientId) ? null : reaper.review(table.get(clientId), world.nowMillis);
+        if (task == null) return;
+        reviewing.add(clientId);
+        Message will = task.will();
+        if (will == null) update(clientId, task.changes());
+        else
+            write(
+                    toMessages,
+                    () -> false,
+                    () -> cluster.logs.append(will),
+                    outcome -> post(() -> {
+                        if (outcome instanceof Outcome.Written) update(clientId, task.changes());
+                        else reviewing.remove(clientId);
+                    }));
+    }
+
+    void readState() {
+        for (Map.Entry<Long, StateChange> record :
+                List.copyOf(cluster.logs.state.tailMap(stateOffset).entrySet()))
+            apply(record.getKey(), record.getValue());
+        stateOffset = cluster.logs.stateEnd;
+    }
+
+    void readRetained() {
+        while (retainedOffset < cluster.logs.retained.size()) retained.set(cluster.logs.retained.get(retainedOffset++));
+    }
+
+    void readMessages() {
+        for (TopicIdPartition partition : Logs.PARTITIONS) {
+            List<FetchedRecord> log = log(partition);
+            int head = Objects.requireNonNull(dispatcher.heads().get(partition)).intValue();
+            dispatcher.append(partition, log.subList(head, log.size()), log.size());
+        }
+        dispatch();
+    }
+
+    List<FetchedRecord> log(TopicIdPartition partition) {
+        return cluster.logs.messages.get(partition.partition());
+    }
+
+    private void dispatch() {
+        dispatcher.takeReady().forEach(Runnable::run);
+        for (Dispatcher.Scan scan : dispatcher.takeScans(2))
+            post(() -> {
+                List<FetchedRecord> log = log(scan.partition());
+                int next = Math.min(log.size(), (int) scan.from() + 1 + world.random.nextInt(8));
+                dispatcher.scanned(scan, log.subList((int) scan.from(), next), next);
+            });
+    }
+
+    private void update(String clientId, List<StateChange> changes) {
+        write(
+                toState,
+                () -> false,
+                () -> cluster.logs.write(changes),
+                outcome -> post(() -> {
+                    readState();
+                    reviewing.remove(clientId);
+                    if (outcome instanceof Outcome.Written) review(clientId);
+                }));
+    }
+
+    private void apply(long offset, StateChange change) {
+        Set<Long> tokens = new HashSet<>();
+        for (Owner owner : table.get(change.key().name()).all()) tokens.add(owner.token());
+        table.reached(offset);
+        Owners owners;
+        try {
+            owners = table.apply(offset, change);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new AssertionError(impossible);
+        }
+        for (Owner owner : owners.all()) tokens.add(owner.token());
+        for (Connection connection : connections.values())
+            if (tokens.contains(connection.token)) post(() -> connection.onOwners(owners));
+        post(() -> review(owners.clientId()));
+    }
+}

@@ -1,0 +1,43 @@
+package akkord.protocol.door.mqtt.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Runs the real sessions, reaper and dispatcher through random histories in which nodes die, freeze and are wrongly suspected, writes
+ * fail, and clients lose their connections. {@code -Dakkord.mqtt.seed=N} repeats one, {@code -Dakkord.mqtt.seeds=N} runs more.
+ */
+class SessionSimulationTest {
+
+    @Test
+    void everyHistoryKeepsThePromises() {
+        Long only = Long.getLong("akkord.mqtt.seed");
+        long first = only != null ? only : ThreadLocalRandom.current().nextLong(1L << 40);
+        long count = only != null ? 1 : Long.getLong("akkord.mqtt.seeds", 300);
+        for (long seed = first; seed < first + count; seed++) {
+            try {
+                new Cluster(seed, Fault.NONE).run();
+            } catch (AssertionError | RuntimeException broken) {
+                throw new AssertionError("-Dakkord.mqtt.seed=" + seed + ": " + broken.getMessage(), broken);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Fault.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void aPlantedFaultIsFound(Fault fault) {
+        long seed = LongStream.range(0, 1000)
+                .filter(each -> catchThrowable(() -> new Cluster(each, fault).run()) instanceof AssertionError)
+                .findFirst()
+                .orElse(-1);
+
+        assertThat(seed).as("a history that finds %s", fault).isNotNegative();
+        new Cluster(seed, Fault.NONE).run();
+    }
+}
