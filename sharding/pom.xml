@@ -12,6 +12,7 @@
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-actors</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mqtt</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-postgres</artifactId></dependency>

@@ -92,6 +92,13 @@ final class RunningCluster implements AutoCloseable {
         return cluster.startAll();
     }
 
+    /** Each node gets the flag with a port of its own, counted from {@code firstPort}. */
+    static RunningCluster withPorts(String flag, Path folder, int count, int firstPort) {
+        RunningCluster cluster = new RunningCluster(folder);
+        for (int index = 0; index < count; index++) cluster.add(flag + "=" + (firstPort + index));
+        return cluster.startAll();
+    }
+
     private RunningCluster startAll() {
         try {
             node(1).begin();

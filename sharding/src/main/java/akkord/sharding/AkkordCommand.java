@@ -5,6 +5,7 @@ import akkord.sharding.cli.backup.RestoreCommand;
 import akkord.sharding.cli.cluster.ClusterCommand;
 import akkord.sharding.cli.consume.ConsumeCommand;
 import akkord.sharding.cli.group.GroupCommand;
+import akkord.sharding.cli.mqtt.MqttCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
 import akkord.sharding.cli.queue.QueueCommand;
@@ -50,6 +51,7 @@ public final class AkkordCommand implements Runnable {
             ClusterCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            MqttCommand.class,
             UserCommand.class,
             AclCommand.class,
             QuotaCommand.class,

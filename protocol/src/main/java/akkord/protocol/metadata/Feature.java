@@ -29,6 +29,7 @@ public enum Feature {
     RELAYED_READS(4, "reserving memory before records of another node arrive"),
     SCHEMA_VALIDATION(4, "topics that check records against schemas"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
+    MQTT(4, "MQTT"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 
     private final int level;

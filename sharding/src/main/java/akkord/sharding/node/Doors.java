@@ -1,8 +1,10 @@
 package akkord.sharding.node;
 
+import static akkord.sharding.settings.OptionalProtocol.MQTT;
 import static akkord.sharding.settings.OptionalProtocol.STOMP;
 
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.door.mqtt.MqttDoor;
 import akkord.protocol.door.postgres.PostgresDoor;
 import akkord.protocol.door.stomp.StompDoor;
 import akkord.protocol.services.node.Door;
@@ -30,6 +32,10 @@ final class Doors {
     static List<DoorRow> table(NodeParts node) {
         return List.of(
                 new DoorRow("the gRPC port", true, services -> HttpRoutes.prepare(services.get(), node)),
+                OptionalPorts.row(
+                        node,
+                        MQTT,
+                        services -> MqttDoor.prepare(services.get(), node.context(), OptionalPorts.port(node, MQTT))),
                 OptionalPorts.row(
                         node,
                         STOMP,

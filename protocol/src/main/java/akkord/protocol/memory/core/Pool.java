@@ -28,6 +28,8 @@ public enum Pool {
     HTTP_RECORDS(Area.HEAP, 4),
     /** Records that the shared reader holds for subscribers. Never waits: slow subscribers fall back to the log. */
     SUBSCRIBERS(Area.HEAP, 3),
+    /** This node's copy of MQTT's sessions and retained messages. Never waits: the door refuses more at its own limits. */
+    MQTT_STATE(Area.HEAP, 6),
     /** Temporary queues with their messages. Never waits. */
     TEMPORARY_QUEUES(Area.HEAP, 4),
     /** The objects of decoded Kafka requests. */

@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Shared by the security commands: makes one call to a node and prints the response as text or JSON. */
+/** Shared by simple commands: makes one call to a node and prints the response as text or JSON. */
 @Command
-final class NodeCall {
+public final class NodeCall {
     @Mixin
     private final Connection connection = new Connection();
 
@@ -29,23 +29,23 @@ final class NodeCall {
     @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
     private OutputFormat output = OutputFormat.TEXT;
 
-    <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+    public <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
         try (AkkordClient client = connection.open()) {
             return client.call(method, request);
         }
     }
 
-    void say(Message answer, String sentence) {
+    public void say(Message answer, String sentence) {
         Invocation.out(spec).println(output == OutputFormat.JSON ? MessageJson.of(answer) : sentence);
     }
 
-    void list(List<? extends Message> all, Table table, String ifNone) {
+    public void list(List<? extends Message> all, Table table, String ifNone) {
         if (output == OutputFormat.JSON) Invocation.out(spec).println(MessageJson.of(all));
         else if (all.isEmpty()) Invocation.err(spec).println(ifNone);
         else table.print(Invocation.out(spec));
     }
 
-    ParameterException misuse(String sentence) {
+    public ParameterException misuse(String sentence) {
         return Invocation.misuse(spec, sentence);
     }
 }

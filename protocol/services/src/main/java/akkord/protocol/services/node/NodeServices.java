@@ -16,6 +16,7 @@ import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
@@ -47,6 +48,7 @@ import akkord.protocol.services.balance.BalanceService;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
+import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.cluster.ClusterService;
 import akkord.protocol.services.cluster.FolderCalls;
 import akkord.protocol.services.cluster.NodeConfigCalls;
@@ -72,6 +74,7 @@ import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;
 import akkord.protocol.services.produce.ProducerService;
+import akkord.protocol.services.produce.SequencedProduce;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
@@ -127,6 +130,8 @@ public final class NodeServices {
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
     private final Supplier<SharedReader> sharedReader;
+    private final SequencedWrites sequencedWrites;
+    private final MqttSwitch mqtt = new MqttSwitch();
     private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
 
@@ -172,6 +177,7 @@ public final class NodeServices {
                 new Service<>(
                         Features.name, Features.class, new FeaturesService(context.metadata(), context.controller())),
                 new Service<>(Backups.name, Backups.class, backups(system, context)),
+                new Service<>(Mqtt.name, Mqtt.class, mqtt),
                 new Service<>(Balance.name, Balance.class, balance(context)),
                 new Service<>(Cluster.name, Cluster.class, cluster(system, context))));
         health = new HealthService(all.stream().map(Service::name).collect(Collectors.toSet()));
@@ -184,6 +190,7 @@ public final class NodeServices {
                         .serve(in))));
         all.add(new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
+        sequencedWrites = new SequencedProduce(produce);
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
         delayedRecords = new DelayScan(context.metadata(), fetch);
         GuardContext guards = guards(system, context, settings);
@@ -221,6 +228,16 @@ public final class NodeServices {
     /** Has the node's own rights and no quotas. For a door's stored state, and for a door that checks rights itself. */
     public Client ownClient() {
         return client(Login.permanent(Caller.node(InetAddress.getLoopbackAddress()), ""));
+    }
+
+    /** Checks no rights. */
+    public SequencedWrites sequencedWrites() {
+        return sequencedWrites;
+    }
+
+    /** The MQTT door gives its implementation of the service. Calls reach it behind their rows of {@link MethodRights}. */
+    public void serveMqtt(Mqtt service) {
+        mqtt.set(service);
     }
 
     /** Created at the first call. */

@@ -30,6 +30,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.payload.PayloadContext;
 import akkord.protocol.services.payload.SchemaEnforcer;
 import akkord.protocol.services.topic.TopicCreation;
+import akkord.protocol.services.transaction.RetriedAppends;
 import akkord.protocol.services.transaction.TransactionPosition;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.services.transaction.WritingCall;
@@ -98,6 +99,19 @@ public final class ProduceCall {
     /** As {@link #produce}, but always numbered, so that the request is also retried if this node loses the leadership. */
     public CompletionStage<ProduceResponse> produceNumbered(ProduceRequest request) {
         return start(request, begin(), this::appendShared).thenCompose(answer -> answer);
+    }
+
+    CompletionStage<Long> newProducerId() {
+        return ids.next();
+    }
+
+    /** Writes a request of one batch under the caller's producer id and sequence number. */
+    CompletionStage<ProduceResponse> produce(ProduceRequest request, long producerId, int sequence) {
+        Appender sequenced = (to, batch, deadlineMillis, attempt) -> {
+            RecordBatch.setProducer(batch, batch.position(), producerId, (short) 0, sequence);
+            return new RetriedAppends(transactions.retryAfter()).append(to, deadlineMillis, attempt);
+        };
+        return start(request, begin(), sequenced).thenCompose(answer -> answer);
     }
 
     /** How a call writes a request with acks=all outside of transactions. See {@link StreamProducer#append}. */

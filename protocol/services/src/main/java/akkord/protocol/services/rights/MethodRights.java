@@ -32,6 +32,7 @@ import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
+import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
 import akkord.protocol.grpc.v1.MeasureQueuesRequest;
@@ -182,6 +183,16 @@ public final class MethodRights {
             row("Backups/ListStoredTopics").needsOnCluster(ALTER),
             row("Backups/CutStoredTopics").needsOnCluster(ALTER),
             row("Backups/RestoreStoredPartition").needsOnCluster(ALTER),
+            // MQTT. A route or a rule can grant access to any topic, so it needs the right that can also grant any ACL.
+            row("Mqtt/SetRoute").needsOnCluster(ALTER),
+            row("Mqtt/RemoveRoute").needsOnCluster(ALTER),
+            row("Mqtt/ListRoutes").needsOnCluster(DESCRIBE).shows(MqttRights::routes),
+            row("Mqtt/SetRule").needsOnCluster(ALTER),
+            row("Mqtt/RemoveRule").needsOnCluster(ALTER),
+            row("Mqtt/ListRules").needsOnCluster(DESCRIBE),
+            row("Mqtt/ListClients").needsOnCluster(DESCRIBE),
+            row("Mqtt/KickClient").needsOnCluster(ALTER),
+            row("Mqtt/ListRetained").needs(READ, TOPIC, (ListMqttRetainedRequest any) -> MqttRights.RETAINED_TOPIC),
             // metrics
             row("Monitor/Scrape").checks(MonitorRights::scrape),
             row("Monitor/MeasureNodes").needsOnCluster(DESCRIBE).shows(MonitorRights::nodes),

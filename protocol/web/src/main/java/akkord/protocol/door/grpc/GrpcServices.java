@@ -18,6 +18,8 @@ import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.GroupsHandlerFactory;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorHandlerFactory;
+import akkord.protocol.grpc.v1.Mqtt;
+import akkord.protocol.grpc.v1.MqttHandlerFactory;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.PayloadsHandlerFactory;
 import akkord.protocol.grpc.v1.Peers;
@@ -62,6 +64,7 @@ final class GrpcServices {
             new ServiceRow<>(Security.description, Security.class, SecurityHandlerFactory::create),
             new ServiceRow<>(Features.description, Features.class, FeaturesHandlerFactory::create),
             new ServiceRow<>(Backups.description, Backups.class, BackupsHandlerFactory::create),
+            new ServiceRow<>(Mqtt.description, Mqtt.class, MqttHandlerFactory::create),
             new ServiceRow<>(Balance.description, Balance.class, BalanceHandlerFactory::create),
             new ServiceRow<>(Cluster.description, Cluster.class, ClusterHandlerFactory::create),
             new ServiceRow<>(Health.description, Health.class, HealthHandlerFactory::create));

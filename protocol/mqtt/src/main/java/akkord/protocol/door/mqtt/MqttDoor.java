@@ -1,0 +1,63 @@
+package akkord.protocol.door.mqtt;
+
+import akkord.protocol.door.mqtt.admin.MqttAdmin;
+import akkord.protocol.door.mqtt.cluster.Broker;
+import akkord.protocol.door.mqtt.connection.MqttConnection;
+import akkord.protocol.metrics.Reporter;
+import akkord.protocol.net.DoorListener;
+import akkord.protocol.net.DoorPort;
+import akkord.protocol.services.node.Door;
+import akkord.protocol.services.node.DoorContext;
+import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.websocket.WebSocketEndpoint;
+import akkord.protocol.websocket.WebSocketEndpoint.MessageType;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Serves MQTT on its port, and over WebSocket at {@code /mqtt} of the HTTP port. */
+public final class MqttDoor implements Door, Door.Open {
+
+    private final Broker broker;
+    private final DoorListener listener;
+
+    private MqttDoor(NodeServices services, DoorContext node, DoorPort port) {
+        Broker own = new Broker(services, node.nodeId(), node.metadata(), node.settings());
+        broker = own;
+        listener = new DoorListener(port, connection -> MqttConnection.serve(own, connection));
+        services.serveMqtt(new MqttAdmin(own));
+        services.addWebSocket(new WebSocketEndpoint(
+                "/mqtt",
+                "MQTT over WebSocket",
+                List.of("mqtt", "mqttv3.1"),
+                MessageType.BINARY,
+                listener::acceptWebSocket));
+    }
+
+    public static Door prepare(NodeServices services, DoorContext node, DoorPort port) {
+        return new MqttDoor(services, node, port);
+    }
+
+    @Override
+    public CompletionStage<? extends Open> open() {
+        return listener.bind().thenApply(bound -> {
+            broker.start();
+            return this;
+        });
+    }
+
+    @Override
+    public CompletionStage<?> unbind() {
+        return listener.unbind();
+    }
+
+    /** The sessions need the listener's threads for their last checkpoints. */
+    @Override
+    public CompletionStage<?> drain() {
+        return broker.stop().thenCompose(stopped -> listener.drain());
+    }
+
+    @Override
+    public List<Reporter> metrics() {
+        return List.of(listener.metrics(), broker.metrics());
+    }
+}

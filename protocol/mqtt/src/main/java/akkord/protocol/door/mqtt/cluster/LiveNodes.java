@@ -1,0 +1,76 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import akkord.protocol.door.mqtt.state.Nodes;
+import akkord.protocol.grpc.v1.MqttNode;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.time.SteadyTime;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Judges nodes by the cluster's metadata. Each node that serves MQTT announces itself in the state topic, and the live one with the
+ * lowest id is the deputy. Any thread.
+ */
+public final class LiveNodes implements Nodes {
+
+    private final int nodeId;
+    private final MetadataCache metadata;
+    private final long timeoutMillis;
+    private final Collection<MqttNode> announced;
+
+    /** By node id: since when the node has not been serving. */
+    private final Map<Integer, Long> absentSince = new ConcurrentHashMap<>();
+
+    private volatile MqttNode self = MqttNode.getDefaultInstance();
+
+    /** @param announced a live view */
+    LiveNodes(int nodeId, MetadataCache metadata, Duration timeout, Collection<MqttNode> announced) {
+        this.nodeId = nodeId;
+        this.metadata = metadata;
+        this.timeoutMillis = timeout.toMillis();
+        this.announced = announced;
+    }
+
+    @Override
+    public MqttNode self() {
+        NodeImage own = metadata.image().nodes().get(nodeId);
+        MqttNode known = self;
+        if (own == null || (known.getId() == nodeId && known.getEpoch() == own.epoch())) return known;
+        known = MqttNode.newBuilder().setId(nodeId).setEpoch(own.epoch()).build();
+        self = known;
+        return known;
+    }
+
+    /** Without the timeout of {@link #isAlive}. */
+    public boolean isServing(MqttNode node) {
+        NodeImage image = metadata.image().nodes().get(node.getId());
+        if (image == null || image.epoch() != node.getEpoch()) return image != null && image.epoch() < node.getEpoch();
+        return node.getId() == nodeId || image.status().serves();
+    }
+
+    /** A node is dead once it has restarted, or has not been serving for the timeout. */
+    @Override
+    public boolean isAlive(MqttNode node) {
+        NodeImage image = metadata.image().nodes().get(node.getId());
+        if (image != null && image.epoch() > node.getEpoch()) return false;
+        if (isServing(node)) return true;
+        long now = SteadyTime.millis();
+        return now - absentSince.computeIfAbsent(node.getId(), first -> now) < timeoutMillis;
+    }
+
+    @Override
+    public boolean isDeputy() {
+        for (MqttNode node : announced) if (node.getId() < nodeId && isAlive(node)) return false;
+        return true;
+    }
+
+    void forgetReturnedNodes() {
+        absentSince.keySet().removeIf(id -> {
+            NodeImage image = metadata.image().nodes().get(id);
+            return image != null && image.status().serves();
+        });
+    }
+}

@@ -1,0 +1,112 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.PartitionHash;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ReasonCode;
+import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.state.Routes;
+import akkord.protocol.grpc.v1.MqttSlot;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.SequencedWrites;
+import akkord.protocol.services.common.TopicConfigs;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes messages to the topics of their routes. Callbacks run on any thread, also inside the call. Checks no rights. */
+public final class MessageLog {
+
+    private final Writers writers;
+    private final SequencedWrites sequenced;
+    private final MetadataCache metadata;
+    private final TopicConfigs configs;
+    private final Supplier<Routes> routes;
+
+    MessageLog(
+            Writers writers,
+            SequencedWrites sequenced,
+            MetadataCache metadata,
+            TopicConfigs configs,
+            Supplier<Routes> routes) {
+        this.writers = writers;
+        this.sequenced = sequenced;
+        this.metadata = metadata;
+        this.configs = configs;
+        this.routes = routes;
+    }
+
+    /** The client id chooses the partition, so that a publisher's messages keep their order across its MQTT topics. */
+    public TopicPartition partitionOf(Message message) {
+        String topic = routes.get().topicOf(message.topic());
+        TopicImage image = metadata.image().topics().get(topic);
+        int partitions = image == null ? 1 : image.partitions().size();
+        return new TopicPartition(
+                topic,
+                partitions == 1
+                        ? 0
+                        : PartitionHash.partition(message.publisher().getBytes(StandardCharsets.UTF_8), partitions));
+    }
+
+    /** Finds a message that is too large before it is retained, or makes a batch of other clients' messages fail. */
+    public @Nullable Reason refusal(Message message, String topic) {
+        TopicImage image = metadata.image().topics().get(topic);
+        if (image == null) return null;
+        int bytesMax = configs.of(image).maxMessageBytes();
+        // The weight counts characters, which take up to three bytes.
+        if (3 * message.weight() + 3L * message.publisher().length() < bytesMax) return null;
+        long bytes =
+                (long) RecordBatch.HEADER_BYTES + MessageRecords.record(message).getSerializedSize();
+        if (bytes <= bytesMax) return null;
+        return new Reason(
+                ReasonCode.QUOTA_EXCEEDED,
+                "the message takes " + bytes + " bytes, and topic " + topic + " allows " + bytesMax
+                        + " (max.message.bytes)");
+    }
+
+    public void append(Message message, Lane lane, Consumer<Outcome> done) {
+        writers.write(partitionOf(message), List.of(MessageRecords.record(message)), lane, done);
+    }
+
+    public void retain(Message message, Lane lane, Consumer<Outcome> done) {
+        NewRecord record = MessageRecords.record(message);
+        if (message.payload().isEmpty())
+            record = NewRecord.newBuilder().setKey(record.getKey()).build();
+        writers.write(new TopicPartition(MqttTopics.RETAINED, 0), List.of(record), lane, done);
+    }
+
+    public CompletionStage<Long> newProducerId() {
+        return sequenced.newProducerId();
+    }
+
+    public void appendOnce(Message message, MqttSlot slot, Consumer<Outcome> done) {
+        TopicPartition partition = new TopicPartition(slot.getTopic(), slot.getPartition());
+        if (metadata.image().partition(partition).isEmpty()) {
+            done.accept(Writers.missing(slot.getTopic()));
+            return;
+        }
+        sequenced
+                .append(partition, MessageRecords.record(message), slot.getProducerId(), slot.getSequence())
+                .whenComplete((written, failure) -> done.accept(
+                        failure == null ? Outcome.WRITTEN : PartitionWriter.outcome(CallFailure.of(failure))));
+    }
+
+    public void publishWill(Message will, Consumer<Outcome> done) {
+        Lane lane = new Lane();
+        if (!will.retain()) append(will, lane, done);
+        else
+            retain(will, lane, retained -> {
+                if (retained instanceof Outcome.Unknown) done.accept(retained);
+                else append(will, lane, done);
+            });
+    }
+}

@@ -1,0 +1,102 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import akkord.protocol.config.TopicName;
+import akkord.protocol.door.mqtt.packet.ClientPacket;
+import akkord.protocol.door.mqtt.packet.PacketLimits;
+import akkord.protocol.door.mqtt.session.SessionSettings;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.time.Duration;
+
+/** The block {@code akkord.mqtt}; reference.conf explains each setting. */
+public record MqttSettings(
+        SessionSettings session,
+        String defaultTopic,
+        int replicationFactor,
+        int clientIdCharsMax,
+        int routesMax,
+        int rulesMax,
+        int sharedSubscriptionsMax,
+        long sessionsBytesMax,
+        long retainedBytesMax,
+        int batchBytesMax,
+        Duration idleCheckpointInterval,
+        Duration sweepInterval,
+        Duration nodeTimeout,
+        Duration claimTimeout,
+        Duration backlogRetention,
+        Duration retryAfter,
+        Duration adminTimeout,
+        Duration drainTimeout) {
+
+    private static final int TWO_BYTES_MAX = 0xFFFF;
+    private static final int PACKET_BYTES_MAX = 256 << 20;
+
+    /** @param stateBytesMax the memory for sessions and retained messages together, unless the settings say otherwise */
+    static MqttSettings from(Config root, boolean hasAuthorizer, long stateBytesMax) {
+        Config mqtt = root.getConfig("akkord.mqtt");
+        String defaultTopic = mqtt.getString("default-topic");
+        TopicName.refusal(defaultTopic).ifPresent(why -> {
+            throw new ConfigException.BadValue("akkord.mqtt.default-topic", why.message());
+        });
+        return new MqttSettings(
+                session(mqtt, hasAuthorizer),
+                defaultTopic,
+                number(mqtt, "replication-factor", 1, Short.MAX_VALUE),
+                mqtt.getInt("client-id-length-max"),
+                mqtt.getInt("routes-max"),
+                mqtt.getInt("rules-max"),
+                mqtt.getInt("shared-subscriptions-max"),
+                bytesOr(mqtt, "sessions-size-max", stateBytesMax / 2),
+                bytesOr(mqtt, "retained-size-max", stateBytesMax / 2),
+                bytes(mqtt, "batch-size-max"),
+                mqtt.getDuration("idle-checkpoint-interval"),
+                mqtt.getDuration("sweep-interval"),
+                mqtt.getDuration("node-timeout"),
+                mqtt.getDuration("claim-timeout"),
+                mqtt.getDuration("backlog-retention"),
+                mqtt.getDuration("retry-after"),
+                mqtt.getDuration("admin-timeout"),
+                root.getDuration("akkord.doors.drain-timeout"));
+    }
+
+    private static SessionSettings session(Config mqtt, boolean hasAuthorizer) {
+        int subscriptionsMax = number(mqtt, "subscriptions-max", 1, Integer.MAX_VALUE);
+        long expirySecondsMax = mqtt.getDuration("session-expiry-max").toSeconds();
+        return new SessionSettings(
+                new PacketLimits(
+                        bytes(mqtt, "packet-size-max"),
+                        bytes(mqtt, "connect-size-max"),
+                        mqtt.getInt("topic-levels-max"),
+                        mqtt.getInt("user-properties-max"),
+                        subscriptionsMax),
+                number(mqtt, "receive-maximum", 1, TWO_BYTES_MAX),
+                number(mqtt, "in-flight-max", 1, TWO_BYTES_MAX / 2),
+                number(mqtt, "topic-aliases-max", 0, TWO_BYTES_MAX),
+                subscriptionsMax,
+                mqtt.getBytes("subscriptions-size-max"),
+                Math.max(1, mqtt.getBytes("unwritten-size-max")),
+                (int) Math.min(TWO_BYTES_MAX, mqtt.getDuration("keep-alive-max").toSeconds()),
+                expirySecondsMax <= 0
+                        ? ClientPacket.FOREVER_SECONDS
+                        : Math.min(expirySecondsMax, ClientPacket.FOREVER_SECONDS),
+                mqtt.getDuration("checkpoint-delay").toMillis(),
+                mqtt.getDuration("handover-timeout").toMillis(),
+                hasAuthorizer);
+    }
+
+    private static int number(Config mqtt, String path, int least, int most) {
+        int value = mqtt.getInt(path);
+        if (value < least || value > most)
+            throw new ConfigException.BadValue("akkord.mqtt." + path, "must be from " + least + " to " + most);
+        return value;
+    }
+
+    private static int bytes(Config mqtt, String path) {
+        return (int) Math.min(PACKET_BYTES_MAX, mqtt.getBytes(path));
+    }
+
+    private static long bytesOr(Config mqtt, String path, long automatic) {
+        return mqtt.getBytes(path) == 0 ? automatic : mqtt.getBytes(path);
+    }
+}

@@ -1,0 +1,88 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.Client;
+import io.grpc.Status;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Creates the topics that MQTT needs. */
+public final class MqttTopics {
+
+    /** Sessions, routes and rules. It has one partition, whose order decides who owns a client id. */
+    public static final String STATE = "__mqtt_state";
+
+    public static final String RETAINED = "__mqtt_retained";
+
+    /**
+     * Small segments let compaction keep the topics short, which a starting node reads whole. The lag ensures that a running node sees
+     * every record.
+     */
+    private static final Map<String, String> COMPACTED = Map.of(
+            "cleanup.policy", "compact",
+            "segment.bytes", Integer.toString(32 << 20),
+            "max.message.bytes", Integer.toString(16 << 20),
+            "min.compaction.lag.ms", Integer.toString(10 * 60_000),
+            "message.timestamp.type", "CreateTime");
+
+    private final Client node;
+    private final MetadataCache metadata;
+    private final MqttSettings settings;
+
+    MqttTopics(Client node, MetadataCache metadata, MqttSettings settings) {
+        this.node = node;
+        this.metadata = metadata;
+        this.settings = settings;
+    }
+
+    public boolean exists(String topic) {
+        return metadata.image().topics().containsKey(topic);
+    }
+
+    boolean allExist() {
+        return exists(STATE) && exists(RETAINED) && exists(settings.defaultTopic());
+    }
+
+    CompletionStage<Void> createAll() {
+        return CompletableFuture.allOf(
+                create(STATE, 1, COMPACTED),
+                create(RETAINED, 1, COMPACTED),
+                create(settings.defaultTopic(), 0, Map.of()));
+    }
+
+    /** Creates a topic for messages unless it exists. */
+    public CompletionStage<Void> create(String topic) {
+        return create(topic, 0, Map.of());
+    }
+
+    /** @param partitions 0 for the node's default */
+    private CompletableFuture<Void> create(String topic, int partitions, Map<String, String> config) {
+        if (exists(topic)) return CompletableFuture.completedFuture(null);
+        // An unreachable node counts: the creation is then refused for a moment, which is better than too few replicas
+        // for good.
+        long nodes = metadata.image().nodes().values().stream()
+                .filter(each -> each.status() != NodeStatus.DOWN)
+                .count();
+        CreateTopicRequest request = CreateTopicRequest.newBuilder()
+                .setName(topic)
+                .setPartitions(partitions)
+                .setReplicationFactor((int) Math.max(1, Math.min(nodes, settings.replicationFactor())))
+                .putAllConfig(config)
+                .build();
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(node.service(Topics.class)::create)
+                .handle((created, failure) -> {
+                    if (failure != null && CallFailure.of(failure).code() != Status.Code.ALREADY_EXISTS)
+                        throw CallFailure.of(failure);
+                    return topic;
+                })
+                .thenCompose(
+                        known -> metadata.await(image -> image.topics().containsKey(topic), settings.adminTimeout()))
+                .thenAccept(image -> {});
+    }
+}

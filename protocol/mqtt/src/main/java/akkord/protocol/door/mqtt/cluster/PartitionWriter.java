@@ -1,0 +1,141 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ReasonCode;
+import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.Client;
+import akkord.protocol.services.client.PostedRecord;
+import akkord.protocol.services.client.Publisher;
+import akkord.protocol.services.client.Receipt;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Writes the records of all connections to one partition, in their order. One batch is under way at a time, and the records that
+ * arrive meanwhile form the next. Its senders bound and count what waits. Any thread.
+ */
+final class PartitionWriter {
+
+    /** What a record or a header costs a batch beyond its bytes, so that a batch of small records is bounded too. */
+    private static final int ELEMENT_BYTES = 64;
+
+    /** @param records stay together in one batch */
+    private record Pending(List<NewRecord> records, Lane lane, Consumer<Outcome> done) {}
+
+    private final Client node;
+    private final TopicPartition partition;
+    private final int batchBytesMax;
+    private final Executor executor;
+    private Deque<Pending> waiting = new ArrayDeque<>();
+    private boolean isWriting;
+
+    /** So many of the first waiting entries are written one by one, to find the one for which their batch was refused. */
+    private int suspects;
+
+    PartitionWriter(Client node, TopicPartition partition, int batchBytesMax, Executor executor) {
+        this.node = node;
+        this.partition = partition;
+        this.batchBytesMax = batchBytesMax;
+        this.executor = executor;
+    }
+
+    static Outcome outcome(CallFailure failure) {
+        if (failure.isTooLarge())
+            return new Outcome.Refused(new Reason(ReasonCode.QUOTA_EXCEEDED, failure.getMessage()));
+        return switch (failure.code()) {
+            case INVALID_ARGUMENT ->
+                new Outcome.Refused(new Reason(
+                        failure.reason().equals("INVALID_RECORD")
+                                ? ReasonCode.PAYLOAD_FORMAT_INVALID
+                                : ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                        failure.getMessage()));
+            default -> new Outcome.Unknown(failure.getMessage());
+        };
+    }
+
+    /** @param done runs on any thread */
+    void write(List<NewRecord> records, Lane lane, Consumer<Outcome> done) {
+        synchronized (this) {
+            if (!lane.isBroken) {
+                waiting.add(new Pending(records, lane, done));
+                if (!isWriting) executor.execute(this::writeNext);
+                isWriting = true;
+                return;
+            }
+        }
+        done.accept(new Outcome.Unknown("an earlier write of this connection has failed"));
+    }
+
+    private void writeNext() {
+        List<Pending> batch = takeBatch();
+        if (batch.isEmpty()) return;
+        OptionalInt number = OptionalInt.of(partition.partition());
+        List<PostedRecord> records = new ArrayList<>(batch.size());
+        for (Pending each : batch)
+            for (NewRecord record : each.records()) records.add(new PostedRecord(number, record));
+        Publisher publisher = node.publisher();
+        publisher
+                .publishReserved(partition.topic(), records)
+                .whenCompleteAsync(
+                        (receipt, failure) -> {
+                            publisher.close();
+                            finish(batch, failure == null ? outcome(receipt) : outcome(CallFailure.of(failure)));
+                            writeNext();
+                        },
+                        executor);
+    }
+
+    private synchronized List<Pending> takeBatch() {
+        List<Pending> batch = new ArrayList<>();
+        long bytes = 0;
+        while (!waiting.isEmpty() && bytes < batchBytesMax) {
+            Pending next = waiting.remove();
+            batch.add(next);
+            for (NewRecord record : next.records())
+                bytes += record.getValue().size() + ELEMENT_BYTES * (1L + record.getHeadersCount());
+            if (suspects > 0) {
+                suspects--;
+                break;
+            }
+        }
+        isWriting = !batch.isEmpty();
+        return batch;
+    }
+
+    private static Outcome outcome(Receipt receipt) {
+        for (Receipt.Entry entry : receipt.entries())
+            if (entry instanceof Receipt.Failed failed)
+                return new Outcome.Unknown(failed.why().getMessage());
+        return Outcome.WRITTEN;
+    }
+
+    private void finish(List<Pending> batch, Outcome outcome) {
+        if (outcome instanceof Outcome.Refused && batch.size() > 1) {
+            retryEach(batch);
+            return;
+        }
+        if (outcome instanceof Outcome.Unknown) failWaiting(batch);
+        for (Pending each : batch) each.done().accept(outcome);
+    }
+
+    private synchronized void retryEach(List<Pending> batch) {
+        for (int index = batch.size() - 1; index >= 0; index--) waiting.addFirst(batch.get(index));
+        suspects = batch.size();
+    }
+
+    /** Adds the waiting entries to the failed batch: the partition has been unavailable for as long as a write may take. */
+    private synchronized void failWaiting(List<Pending> batch) {
+        batch.addAll(waiting);
+        waiting = new ArrayDeque<>();
+        suspects = 0;
+        for (Pending each : batch) each.lane().isBroken = true;
+    }
+}

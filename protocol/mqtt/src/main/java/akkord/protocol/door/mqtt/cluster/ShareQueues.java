@@ -1,0 +1,54 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.grpc.v1.Header;
+import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.services.fanout.core.SharedRecord;
+import akkord.protocol.services.queue.QueueMessage;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The names and the messages of the durable queues of shared subscriptions. */
+public final class ShareQueues {
+
+    private static final String PREFIX = "mqtt:";
+
+    private ShareQueues() {}
+
+    public static String name(String sharedFilter) {
+        String name = PREFIX + sharedFilter;
+        return QueueName.refusal(name).isEmpty()
+                ? name
+                : PREFIX + Hashing.sha256().hashString(sharedFilter, UTF_8);
+    }
+
+    public static Message message(QueueMessage queued) {
+        List<Header> headers = new ArrayList<>();
+        for (RecordHeader header : queued.headers())
+            headers.add(Header.newBuilder()
+                    .setName(header.name().toStringUtf8())
+                    .setValue(Objects.requireNonNullElse(header.value(), ByteString.EMPTY))
+                    .build());
+        String topic = MessageRecords.topic("mqtt", Objects.requireNonNullElse(queued.key(), ByteString.EMPTY));
+        return MessageRecords.message(topic, queued.body(), headers);
+    }
+
+    static QueueMessage queued(SharedRecord shared) {
+        List<RecordHeader> headers = new ArrayList<>();
+        for (Header header : shared.record().getHeadersList())
+            headers.add(new RecordHeader(header.getNameBytes(), header.getValue()));
+        // The queue would refuse the whole message for a malformed header of its own.
+        if (MessageHeaders.problem(headers).isPresent())
+            headers.removeIf(header -> MessageHeaders.problem(List.of(header)).isPresent());
+        return new QueueMessage(
+                ByteString.copyFromUtf8(shared.name()), shared.record().getValue(), headers);
+    }
+}

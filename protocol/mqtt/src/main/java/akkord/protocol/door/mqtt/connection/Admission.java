@@ -1,0 +1,85 @@
+package akkord.protocol.door.mqtt.connection;
+
+import akkord.protocol.door.mqtt.cluster.Broker;
+import akkord.protocol.door.mqtt.packet.ClientPacket.Connect;
+import akkord.protocol.door.mqtt.packet.ClientPacket.Secret;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ReasonCode;
+import akkord.protocol.door.mqtt.packet.Version;
+import akkord.protocol.door.mqtt.session.Identity;
+import akkord.protocol.door.mqtt.session.Session;
+import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.services.access.Credentials;
+import akkord.protocol.services.client.CallFailure;
+import io.grpc.Status;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/** The checks of a CONNECT before it may claim its client id, and so disconnect another client. */
+final class Admission {
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** A client that has a session may bring a will of this size even when the sessions have reached their limit. */
+    private static final int SMALL_WILL_BYTES = 1024;
+
+    private Admission() {}
+
+    static long newToken() {
+        return RANDOM.nextLong();
+    }
+
+    static String clientId(Connect connect) {
+        return connect.clientId().isEmpty()
+                ? "akkord-" + HexFormat.of().toHexDigits(RANDOM.nextLong())
+                : connect.clientId();
+    }
+
+    static @Nullable Reason refusalOfClientId(Broker broker, Connect connect) {
+        int max = broker.settings().clientIdCharsMax();
+        if (connect.clientId().length() > max)
+            return new Reason(
+                    ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                    "a client id has at most " + max + " characters (akkord.mqtt.client-id-length-max)");
+        if (connect.clientId().isEmpty() && !connect.cleanStart() && connect.version() != Version.V5)
+            return new Reason(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "a persistent session needs a client id");
+        return null;
+    }
+
+    /** A password without a user name is a token. */
+    static Credentials credentials(@Nullable Secret secret) {
+        if (secret == null || (secret.user().isEmpty() && secret.password().isEmpty())) return Credentials.NONE;
+        String password = secret.password().toStringUtf8();
+        return secret.user().isEmpty()
+                ? new Credentials.Token(password)
+                : new Credentials.Password(secret.user(), password);
+    }
+
+    static Reason refusalOfLogin(Connect connect, Throwable failure) {
+        CallFailure why = CallFailure.of(failure);
+        if (why.code() != Status.Code.UNAUTHENTICATED)
+            return new Reason(ReasonCode.SERVER_UNAVAILABLE, why.getMessage());
+        return new Reason(
+                connect.secret() == null ? ReasonCode.NOT_AUTHORIZED : ReasonCode.BAD_USER_NAME_OR_PASSWORD,
+                why.getMessage());
+    }
+
+    static @Nullable Reason refusalOfSession(Broker broker, Connect connect, Identity identity) {
+        Owners owners = broker.state().sessions().get(identity.clientId());
+        if (broker.settings().session().bindsSessionsToUsers()
+                && owners.belongsToOtherThan(identity.principal(), System.currentTimeMillis()))
+            return Session.OTHER_USER;
+        boolean hasLargeWill =
+                connect.will() != null && connect.will().message().weight() > SMALL_WILL_BYTES;
+        return owners.current() == null || hasLargeWill ? refusalIfFull(broker) : null;
+    }
+
+    static @Nullable Reason refusalIfFull(Broker broker) {
+        long max = broker.settings().sessionsBytesMax();
+        if (broker.state().sessions().bytes() < max) return null;
+        return new Reason(
+                ReasonCode.QUOTA_EXCEEDED,
+                "the sessions have reached their limit of " + max + " bytes (akkord.mqtt.sessions-size-max)");
+    }
+}

@@ -1,0 +1,116 @@
+package akkord.protocol.door.mqtt.connection;
+
+import static akkord.protocol.security.Operation.READ;
+import static akkord.protocol.security.Operation.WRITE;
+
+import akkord.protocol.door.mqtt.cluster.Broker;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ReasonCode;
+import akkord.protocol.door.mqtt.packet.TopicFilters;
+import akkord.protocol.door.mqtt.state.AccessRules;
+import akkord.protocol.door.mqtt.state.AccessRules.Filters;
+import akkord.protocol.quota.QuotaLedger;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
+import akkord.protocol.services.access.Login;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's current rights and quotas. An MQTT topic is allowed if a rule allows it, or an ACL allows the topic that stores it, and
+ * no rule denies it.
+ */
+final class ClientAccess {
+
+    static final Reason EXPIRED =
+            new Reason(ReasonCode.NOT_AUTHORIZED, "the credentials have expired or were changed; connect again");
+
+    private final Broker broker;
+    private final Login login;
+    private final String clientId;
+    private final Rights rights;
+    private AccessRules rules;
+    private Filters toPublish;
+    private Filters toSubscribe;
+
+    ClientAccess(Broker broker, Login login, String clientId) {
+        this.broker = broker;
+        this.login = login;
+        this.clientId = clientId;
+        rights = broker.services().security().authorizer().rights(login.caller(), "MQTT");
+        rules = broker.state().rules();
+        toPublish = rules.toPublish(login.caller(), clientId);
+        toSubscribe = rules.toSubscribe(login.caller(), clientId);
+    }
+
+    boolean hasExpired() {
+        return !login.holds().getAsBoolean();
+    }
+
+    /** @param storedIn the topic of the message's route */
+    @Nullable
+    Reason refusalToPublish(String mqttTopic, String storedIn) {
+        refresh();
+        if (toPublish.deniesAll(mqttTopic)) return denied("publishing to", mqttTopic);
+        if (toPublish.allowsAll(mqttTopic) || rights.authorize(WRITE, Resource.topic(storedIn))) return null;
+        return notAllowed("publishing to", mqttTopic, "WRITE on topic " + storedIn);
+    }
+
+    /** A plain filter may match more than the client may receive. A shared one may not, or its messages would be lost to the others. */
+    @Nullable
+    Reason refusalToSubscribe(String text) {
+        refresh();
+        boolean isShared = TopicFilters.isShared(text);
+        String filter = TopicFilters.unshared(text);
+        if (isShared ? toSubscribe.deniesAny(filter) : toSubscribe.deniesAll(filter))
+            return denied("subscribing to", filter);
+        if (toSubscribe.allowsAll(filter)) return null;
+        List<String> topics = broker.state().routes().topicsOf(filter);
+        List<String> unreadable = topics.stream()
+                .filter(topic -> !rights.allows(READ, Resource.topic(topic)))
+                .toList();
+        boolean isAllowed = isShared ? unreadable.isEmpty() : unreadable.size() < topics.size();
+        // Writes the decision to the audit log.
+        for (String topic : topics)
+            if (isAllowed != unreadable.contains(topic)) rights.authorize(READ, Resource.topic(topic));
+        return isAllowed ? null : notAllowed("subscribing to", filter, "READ on topic " + unreadable.get(0));
+    }
+
+    /** @param storedIn null for the topic of the route */
+    boolean mayReceive(String mqttTopic, @Nullable String storedIn) {
+        refresh();
+        if (toSubscribe.deniesAll(mqttTopic)) return false;
+        if (!broker.services().security().authorizer().isEnabled() || toSubscribe.allowsAll(mqttTopic)) return true;
+        return rights.allows(
+                READ,
+                Resource.topic(
+                        storedIn != null ? storedIn : broker.state().routes().topicOf(mqttTopic)));
+    }
+
+    /** Counts bytes against the client's quota, and returns how long it must pause, in nanoseconds. */
+    long use(QuotaKind kind, long bytes) {
+        QuotaLedger quotas = broker.services().security().quotas();
+        return quotas.concerns(login.caller()) ? quotas.use(login.caller(), clientId, kind, bytes) : 0;
+    }
+
+    private void refresh() {
+        AccessRules now = broker.state().rules();
+        if (now.equals(rules)) return;
+        rules = now;
+        toPublish = now.toPublish(login.caller(), clientId);
+        toSubscribe = now.toSubscribe(login.caller(), clientId);
+    }
+
+    private static Reason denied(String action, String name) {
+        return new Reason(
+                ReasonCode.NOT_AUTHORIZED, "not authorized: an MQTT rule denies " + action + " " + Reason.quoted(name));
+    }
+
+    private static Reason notAllowed(String action, String name, String acl) {
+        return new Reason(
+                ReasonCode.NOT_AUTHORIZED,
+                "not authorized: " + action + " " + Reason.quoted(name) + " needs an MQTT rule, or an ACL that allows "
+                        + acl);
+    }
+}

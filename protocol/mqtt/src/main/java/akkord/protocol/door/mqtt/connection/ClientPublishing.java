@@ -1,0 +1,105 @@
+package akkord.protocol.door.mqtt.connection;
+
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.mqtt.cluster.Broker;
+import akkord.protocol.door.mqtt.cluster.Lane;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.session.Publishing;
+import akkord.protocol.grpc.v1.MqttSlot;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one client's messages. A connection that needs slots has a producer id of its own. */
+final class ClientPublishing implements Publishing {
+
+    private static final long NO_PRODUCER = -1;
+
+    private final Broker broker;
+    private final ClientAccess access;
+    private final Executor loop;
+    private final Lane lane = new Lane();
+    private long producerId = NO_PRODUCER;
+    private Map<TopicPartition, Integer> nextSequences = Map.of();
+
+    ClientPublishing(Broker broker, ClientAccess access, Executor loop) {
+        this.broker = broker;
+        this.access = access;
+        this.loop = loop;
+    }
+
+    @Override
+    public @Nullable Reason refusal(Message message) {
+        String topic = broker.state().routes().topicOf(message.topic());
+        Reason refusal = access.refusalToPublish(message.topic(), topic);
+        if (refusal == null) refusal = broker.log().refusal(message, topic);
+        return refusal == null && message.retain() ? broker.retained().refusal(message) : refusal;
+    }
+
+    @Override
+    public void retain(Message message, Consumer<Outcome> done) {
+        broker.log().retain(message, lane, onLoop(done));
+    }
+
+    @Override
+    public void append(Message message, Consumer<Outcome> done) {
+        broker.log().append(message, lane, onLoop(done));
+    }
+
+    @Override
+    public void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
+        if (producerId != NO_PRODUCER) {
+            MqttSlot slot = slot(message, packetId);
+            loop.execute(() -> done.accept(slot));
+            return;
+        }
+        broker.log()
+                .newProducerId()
+                .whenCompleteAsync(
+                        (id, failure) -> {
+                            if (failure == null) {
+                                producerId = id;
+                                nextSequences = new HashMap<>();
+                            }
+                            done.accept(failure == null ? slot(message, packetId) : null);
+                        },
+                        loop);
+    }
+
+    /** Only a written message uses up its sequence number. After any other outcome the next slot gets a new producer id. */
+    @Override
+    public void appendOnce(Message message, MqttSlot slot, Consumer<Outcome> done) {
+        broker.log().appendOnce(message, slot, onLoop(outcome -> {
+            if (slot.getProducerId() == producerId) {
+                if (outcome instanceof Outcome.Written && slot.getSequence() < Integer.MAX_VALUE)
+                    nextSequences.put(new TopicPartition(slot.getTopic(), slot.getPartition()), slot.getSequence() + 1);
+                else producerId = NO_PRODUCER;
+            }
+            done.accept(outcome);
+        }));
+    }
+
+    @Override
+    public void publishWill(Message will, Consumer<Outcome> done) {
+        broker.log().publishWill(will, onLoop(done));
+    }
+
+    private MqttSlot slot(Message message, int packetId) {
+        TopicPartition partition = broker.log().partitionOf(message);
+        return MqttSlot.newBuilder()
+                .setPacketId(packetId)
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setProducerId(producerId)
+                .setSequence(nextSequences.getOrDefault(partition, 0))
+                .build();
+    }
+
+    private Consumer<Outcome> onLoop(Consumer<Outcome> done) {
+        return outcome -> loop.execute(() -> done.accept(outcome));
+    }
+}

@@ -1,0 +1,180 @@
+package akkord.protocol.door.mqtt.connection;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.cluster.Broker;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.TopicFilters;
+import akkord.protocol.door.mqtt.session.Subscribing;
+import akkord.protocol.services.fanout.Subscriber;
+import akkord.protocol.services.fanout.core.Match;
+import akkord.protocol.services.queue.Queues;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one client's messages from the shared reader, the retained messages and the queues of shared subscriptions. */
+final class ClientSubscribing implements Subscribing {
+
+    private final Broker broker;
+    private final ClientAccess access;
+    private final ConnectionLoop loop;
+    private final int prefetch;
+    private @Nullable Subscriber subscriber;
+    private @Nullable Queues queues;
+
+    /** By shared filter, the next in turn first. */
+    private Map<String, ShareMember> members = Map.of();
+
+    private boolean isClosed;
+
+    ClientSubscribing(Broker broker, ClientAccess access, ConnectionLoop loop, int prefetch) {
+        this.broker = broker;
+        this.access = access;
+        this.loop = loop;
+        this.prefetch = prefetch;
+    }
+
+    @Override
+    public @Nullable Reason refusal(String filter) {
+        Reason refusal = access.refusalToSubscribe(filter);
+        return refusal == null && TopicFilters.isShared(filter)
+                ? broker.shares().refusal(filter)
+                : refusal;
+    }
+
+    @Override
+    public @Nullable Reason refusalToGrow() {
+        return Admission.refusalIfFull(broker);
+    }
+
+    @Override
+    public boolean mayReceive(Message message, @Nullable String storedIn) {
+        return access.mayReceive(message.topic(), storedIn);
+    }
+
+    @Override
+    public void syncHeads(Runnable done) {
+        broker.fanOut().sync().thenRunAsync(done, loop);
+    }
+
+    @Override
+    public void syncRetained(Runnable done) {
+        broker.retained().sync().thenRunAsync(done, loop);
+    }
+
+    @Override
+    public Map<TopicIdPartition, Long> heads() {
+        return broker.fanOut().heads();
+    }
+
+    @Override
+    public void resume(Map<TopicIdPartition, Long> position, List<String> filters) {
+        Map<TopicIdPartition, Long> existing = new HashMap<>(position);
+        existing.keySet()
+                .removeIf(partition ->
+                        broker.metadata().image().topic(partition.topic()).isEmpty());
+        subscriber = broker.fanOut().resume(existing, filters, loop::wake);
+    }
+
+    @Override
+    public void add(String filter) {
+        if (TopicFilters.isShared(filter)) join(filter);
+        else {
+            if (subscriber == null) subscriber = broker.fanOut().subscribe(loop::wake);
+            subscriber.add(filter);
+        }
+    }
+
+    @Override
+    public void remove(String filter) {
+        ShareMember member = members.isEmpty() ? null : members.remove(filter);
+        if (member != null) member.leave();
+        if (subscriber != null) subscriber.remove(filter);
+    }
+
+    @Override
+    public @Nullable Match poll() {
+        return subscriber == null ? null : subscriber.poll();
+    }
+
+    /** A member that has lost its right leaves, so that the other members get the message. */
+    @Override
+    public @Nullable SharedDelivery pollShared() {
+        if (members.isEmpty()) return null;
+        for (String filter : List.copyOf(members.keySet())) {
+            ShareMember member = members.remove(filter);
+            if (member == null) continue;
+            SharedDelivery next = member.poll();
+            if (next != null && !mayReceive(next.message(), null)) {
+                member.abandon();
+                continue;
+            }
+            members.put(filter, member);
+            if (next != null) return next;
+        }
+        return null;
+    }
+
+    @Override
+    public Map<TopicIdPartition, Long> position() {
+        return subscriber == null ? heads() : subscriber.position();
+    }
+
+    @Override
+    public void read(TopicIdPartition partition, long offset, Consumer<@Nullable Message> done) {
+        if (isClosed) return;
+        String storedIn = broker.metadata().image().topicNames().get(partition.topic());
+        broker.fanOut()
+                .read(partition, offset)
+                .whenCompleteAsync(
+                        (record, failure) -> {
+                            if (failure != null) loop.after(retryMillis(), () -> read(partition, offset, done));
+                            else if (record == null || storedIn == null) done.accept(null);
+                            else {
+                                String topic = MessageRecords.topic(storedIn, record.getKey());
+                                Message message =
+                                        MessageRecords.message(topic, record.getValue(), record.getHeadersList());
+                                done.accept(mayReceive(message, storedIn) ? message : null);
+                            }
+                        },
+                        loop);
+    }
+
+    @Override
+    public @Nullable Message retained(String topic) {
+        return broker.retained().messages().get(topic);
+    }
+
+    @Override
+    public @Nullable Message nextRetained(String filter, String after) {
+        return broker.retained().messages().next(filter, after);
+    }
+
+    @Override
+    public void close() {
+        if (isClosed) return;
+        isClosed = true;
+        if (subscriber != null) subscriber.close();
+        members.values().forEach(ShareMember::abandon);
+        if (queues != null) queues.close();
+    }
+
+    private void join(String filter) {
+        if (queues == null) {
+            queues = broker.services().ownClient().queues();
+            members = new LinkedHashMap<>();
+        }
+        ShareMember member = new ShareMember(loop, queues, filter, prefetch, retryMillis());
+        members.put(filter, member);
+        member.join();
+    }
+
+    private long retryMillis() {
+        return broker.settings().retryAfter().toMillis();
+    }
+}

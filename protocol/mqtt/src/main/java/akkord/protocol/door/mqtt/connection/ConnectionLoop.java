@@ -1,0 +1,13 @@
+package akkord.protocol.door.mqtt.connection;
+
+import java.util.concurrent.Executor;
+
+/** Runs tasks on a connection's event loop. After each task the connection reads on, if its session has room again. */
+interface ConnectionLoop extends Executor {
+
+    /** Event loop only. */
+    void after(long delayMillis, Runnable task);
+
+    /** Has the session look for messages. Any thread. */
+    void wake();
+}

@@ -1,0 +1,380 @@
+package akkord.protocol.door.mqtt.connection;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import akkord.protocol.door.mqtt.cluster.Broker;
+import akkord.protocol.door.mqtt.packet.ClientPacket;
+import akkord.protocol.door.mqtt.packet.ClientPacket.ClientLimits;
+import akkord.protocol.door.mqtt.packet.ClientPacket.Connect;
+import akkord.protocol.door.mqtt.packet.PacketReader;
+import akkord.protocol.door.mqtt.packet.PacketWriter;
+import akkord.protocol.door.mqtt.packet.ProtocolViolation;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ReasonCode;
+import akkord.protocol.door.mqtt.packet.ServerPacket;
+import akkord.protocol.door.mqtt.packet.Version;
+import akkord.protocol.door.mqtt.session.ClientLink;
+import akkord.protocol.door.mqtt.session.Identity;
+import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.session.Session;
+import akkord.protocol.door.mqtt.session.StateLog;
+import akkord.protocol.door.mqtt.state.StateChange;
+import akkord.protocol.grpc.v1.MqttNode;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.net.DoorConnection;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.services.access.Login;
+import akkord.protocol.services.access.LoginRequest;
+import akkord.protocol.services.client.Client;
+import akkord.protocol.time.SteadyTime;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects one {@link Session} to its socket. Packets are decoded only while the session wants them, and the socket is not read while
+ * undecoded ones wait. Packets that arrived before the client closed the socket are still handled.
+ */
+public final class MqttConnection extends ChannelInboundHandlerAdapter implements ClientLink, StateLog, ConnectionLoop {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MqttConnection.class);
+
+    /** A client that does not read may send so many more packets, whose responses then wait in memory. */
+    private static final int PACKETS_WHILE_UNWRITABLE_MAX = 2048;
+
+    private static final Reason STOPPING =
+            new Reason(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping; connect again");
+
+    private final Broker broker;
+    private final DoorConnection connection;
+    private final PacketReader reader;
+    private final Input input = new Input();
+    private final Output output;
+    private final ConnectionMemory memory;
+    private final long token = Admission.newToken();
+    private String clientId = "";
+    private @Nullable Session session;
+    private @Nullable ClientAccess access;
+    private @Nullable Future<?> timer;
+    private long lastHeardMillis;
+    private int packetsWhileUnwritable;
+    private boolean hasConnect;
+    private boolean isRefused;
+    private boolean isReading;
+    private boolean isInputThrottled;
+    private boolean isOutputThrottled;
+    private boolean hasLoggedRefusal;
+
+    private MqttConnection(Broker broker, DoorConnection connection) {
+        this.broker = broker;
+        this.connection = connection;
+        reader = new PacketReader(broker.settings().session().packets());
+        output = new Output(connection.channel());
+        memory = new ConnectionMemory(broker.memory());
+    }
+
+    public static void serve(Broker broker, DoorConnection connection) {
+        MqttConnection handler = new MqttConnection(broker, connection);
+        connection.channel().pipeline().addLast(handler);
+        connection.onStop(() -> handler.run(() -> handler.end(STOPPING)));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        lastHeardMillis = SteadyTime.millis();
+        input.add((ByteBuf) message);
+        run(() -> {});
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (!connection.channel().isWritable()) return;
+        packetsWhileUnwritable = 0;
+        wake();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (timer != null) timer.cancel(false);
+        packetsWhileUnwritable = 0;
+        run(() -> {});
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        connection.executor().execute(() -> run(task));
+    }
+
+    @Override
+    public void wake() {
+        execute(() -> {
+            if (session != null) session.advance();
+        });
+    }
+
+    @Override
+    public void after(long delayMillis, Runnable task) {
+        connection.channel().eventLoop().schedule(() -> run(task), delayMillis, MILLISECONDS);
+    }
+
+    @Override
+    public long nowMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public void send(ServerPacket packet) {
+        int bytes = output.send(packet);
+        if (packet instanceof ServerPacket.Publish) sent(bytes);
+        else if (packet instanceof ServerPacket.ConnAck) {
+            lastHeardMillis = SteadyTime.millis();
+            scheduleCheck();
+        } else if (packet instanceof ServerPacket.ConnRefused refused) {
+            broker.metrics().refusals.increment();
+            logEnd("refusing", refused.reason());
+        } else if (packet instanceof ServerPacket.Disconnect disconnect) {
+            broker.metrics().disconnects.increment();
+            logEnd("disconnecting", disconnect.reason());
+        }
+    }
+
+    /** Nothing is delivered under expired credentials; the next check ends the connection. */
+    @Override
+    public boolean isWritable() {
+        return connection.channel().isWritable() && !isOutputThrottled && access != null && !access.hasExpired();
+    }
+
+    @Override
+    public void close() {
+        output.flush();
+        connection.close();
+    }
+
+    /** Only a connection's first refusal is logged, so that a client cannot flood the log. */
+    @Override
+    public void log(Reason reason) {
+        broker.metrics().refusals.increment();
+        if (!hasLoggedRefusal) LOG.info("refusing a request of {}: {}", who(), reason.text());
+        hasLoggedRefusal = true;
+    }
+
+    @Override
+    public void write(List<StateChange> changes, Runnable onFailure) {
+        broker.state().write(changes, outcome -> {
+            if (!(outcome instanceof Outcome.Written)) execute(onFailure);
+        });
+    }
+
+    @Override
+    public boolean isAlive(MqttNode node) {
+        return broker.nodes().isServing(node);
+    }
+
+    @Override
+    public void release() {
+        memory.close();
+        broker.release(token, clientId);
+    }
+
+    /** Runs a task, and then handles the packets that the session has room for. A bug ends only this connection. */
+    private void run(Runnable task) {
+        try {
+            task.run();
+            if (!isReading) readPackets();
+        } catch (RuntimeException bug) {
+            LOG.error("closing the connection of {} after an internal error", who(), bug);
+            isRefused = true;
+            input.clear();
+            if (session != null) session.abort();
+            connection.channel().close();
+        }
+    }
+
+    private void readPackets() {
+        isReading = true;
+        boolean isStarved;
+        try {
+            isStarved = !input.bytes().isReadable() || decode();
+        } catch (ProtocolViolation violation) {
+            isStarved = true;
+            end(violation.reason());
+        } finally {
+            isReading = false;
+        }
+        boolean isOver = isRefused || (session != null && session.isEnding());
+        if (isOver) input.clear();
+        input.keepRest();
+        connection.expectFrame(isStarved && input.bytes().isReadable() ? reader.incompleteBytes() : 0);
+        connection.setPaused(this, !isStarved && !isOver);
+        if (!connection.channel().isOpen() && isStarved && !isOver) end(null);
+        countMemory(isStarved ? 0 : input.bytes().readableBytes());
+    }
+
+    /** Returns whether all complete packets were taken. */
+    private boolean decode() {
+        long nowMillis = nowMillis();
+        boolean isStarved = false;
+        while (!isStarved && wantsPackets()) {
+            int before = input.bytes().readerIndex();
+            ClientPacket packet = reader.read(input.bytes(), nowMillis);
+            if (packet != null) handle(packet, input.bytes().readerIndex() - before);
+            isStarved = packet == null || !input.bytes().isReadable();
+            if (session != null && (isStarved || !session.wantsPackets())) session.advance();
+        }
+        if (session != null && !isStarved) session.advance();
+        return isStarved;
+    }
+
+    private boolean wantsPackets() {
+        if (isRefused) return false;
+        if (session == null) return !hasConnect;
+        return session.wantsPackets()
+                && !isInputThrottled
+                && packetsWhileUnwritable < PACKETS_WHILE_UNWRITABLE_MAX
+                && !(memory.isShort() && session.unwrittenBytes() > 0);
+    }
+
+    private void handle(ClientPacket packet, int bytes) {
+        if (packet instanceof Connect connect) logIn(connect);
+        if (session == null || access == null) return;
+        if (access.hasExpired()) {
+            session.end(ClientAccess.EXPIRED);
+            return;
+        }
+        if (connection.channel().isOpen() && !connection.channel().isWritable()) packetsWhileUnwritable++;
+        session.onPacket(packet);
+        if (!(packet instanceof ClientPacket.Publish)) return;
+        broker.metrics().received.increment();
+        long pauseNanos = access.use(QuotaKind.PRODUCER_BYTE_RATE, bytes);
+        isInputThrottled = pauseNanos > 0;
+        if (isInputThrottled) after(NANOSECONDS.toMillis(pauseNanos), () -> isInputThrottled = false);
+    }
+
+    private void sent(int bytes) {
+        broker.metrics().sent.increment();
+        long pauseNanos = access == null ? 0 : access.use(QuotaKind.CONSUMER_BYTE_RATE, bytes);
+        if (pauseNanos == 0 || isOutputThrottled) return;
+        isOutputThrottled = true;
+        after(NANOSECONDS.toMillis(pauseNanos), () -> {
+            isOutputThrottled = false;
+            wake();
+        });
+    }
+
+    private void countMemory(long undecodedBytes) {
+        if (session != null && !memory.set(undecodedBytes + session.unwrittenBytes() + session.keptBytes()))
+            session.end(new Reason(ReasonCode.SERVER_BUSY, MemoryAccount.EXHAUSTED));
+    }
+
+    private void logIn(Connect connect) {
+        hasConnect = true;
+        output.use(new PacketWriter(connect.version(), connect.limits()));
+        clientId = Admission.clientId(connect);
+        Reason refusal = Admission.refusalOfClientId(broker, connect);
+        if (refusal != null) {
+            end(refusal);
+            return;
+        }
+        LoginRequest request = new LoginRequest(
+                connection.address(), connection.tls(), Admission.credentials(connect.secret()), clientId);
+        broker.services()
+                .logIn(request)
+                .thenCompose(client -> broker.ready().thenApply(ready -> client))
+                .whenComplete((Client client, @Nullable Throwable failure) -> execute(() -> {
+                    if (failure == null) open(connect, client.login());
+                    else end(Admission.refusalOfLogin(connect, failure));
+                }));
+    }
+
+    private void open(Connect connect, Login login) {
+        if (isRefused) return;
+        connection.loggedIn();
+        Identity identity = new Identity(
+                clientId,
+                token,
+                broker.nodes().self(),
+                login.caller().principal(),
+                connection.address().getHostAddress());
+        ClientAccess rights = new ClientAccess(broker, login, clientId);
+        ClientPublishing publishing = new ClientPublishing(broker, rights, this);
+        Reason refusal = Admission.refusalOfSession(broker, connect, identity);
+        if (refusal == null && connect.will() != null)
+            refusal = publishing.refusal(connect.will().message());
+        if (refusal != null) {
+            end(refusal);
+            return;
+        }
+        int window = Math.min(
+                broker.settings().session().inFlightMax(), connect.limits().receiveMaximum());
+        Session opened = new Session(
+                connect,
+                identity,
+                broker.settings().session(),
+                this,
+                this,
+                publishing,
+                new ClientSubscribing(broker, rights, this, window));
+        access = rights;
+        session = opened;
+        broker.state().watch(token, clientId, owners -> execute(() -> opened.onOwners(owners)));
+        opened.start();
+    }
+
+    /** @param reason null if the client has closed the connection */
+    private void end(@Nullable Reason reason) {
+        if (session != null) session.end(reason);
+        if (session != null || isRefused) return;
+        isRefused = true;
+        if (reason == null) return;
+        Version version = reader.version();
+        if (!hasConnect && version != null) output.use(new PacketWriter(version, ClientLimits.DEFAULT));
+        boolean isStopping = reason.code() == ReasonCode.SERVER_SHUTTING_DOWN;
+        send(new ServerPacket.ConnRefused(
+                isStopping ? new Reason(ReasonCode.SERVER_UNAVAILABLE, reason.text()) : reason));
+        close();
+    }
+
+    private void scheduleCheck() {
+        if (session == null || !connection.channel().isOpen()) return;
+        long delayMillis = broker.settings().idleCheckpointInterval().toMillis();
+        if (session.keepAliveSeconds() > 0) delayMillis = Math.min(delayMillis, silenceLeftMillis(session));
+        timer = connection.channel().eventLoop().schedule(() -> run(this::check), delayMillis, MILLISECONDS);
+    }
+
+    /** While the node does not read, silence is not the client's fault, unless the client does not read either. */
+    private void check() {
+        if (session == null || access == null) return;
+        if (connection.isPaused() && packetsWhileUnwritable < PACKETS_WHILE_UNWRITABLE_MAX)
+            lastHeardMillis = SteadyTime.millis();
+        if (access.hasExpired()) session.end(ClientAccess.EXPIRED);
+        else if (session.keepAliveSeconds() > 0 && silenceLeftMillis(session) <= 0)
+            session.end(new Reason(
+                    ReasonCode.KEEP_ALIVE_TIMEOUT,
+                    "the client has sent nothing for one and a half times its keep-alive of "
+                            + session.keepAliveSeconds() + " s"));
+        else {
+            session.checkpointIfMoved();
+            scheduleCheck();
+        }
+    }
+
+    private long silenceLeftMillis(Session own) {
+        return lastHeardMillis + 1500L * own.keepAliveSeconds() - SteadyTime.millis();
+    }
+
+    private void logEnd(String action, Reason reason) {
+        if (reason.text().equals(STOPPING.text())) LOG.debug("{} {}: {}", action, who(), reason.text());
+        else LOG.info("{} {}: {}", action, who(), reason.text());
+    }
+
+    private String who() {
+        return "the MQTT client " + (clientId.isEmpty() ? "" : Reason.quoted(clientId) + " ") + "at "
+                + connection.address().getHostAddress();
+    }
+}

@@ -1,0 +1,59 @@
+package akkord.protocol.door.mqtt.connection;
+
+import akkord.protocol.door.mqtt.packet.ClientPacket.ClientLimits;
+import akkord.protocol.door.mqtt.packet.PacketWriter;
+import akkord.protocol.door.mqtt.packet.ServerPacket;
+import akkord.protocol.door.mqtt.packet.Version;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers the packets to a client, and writes them when the event loop has run its waiting tasks. */
+final class Output implements Runnable {
+
+    private static final int GATHERED_BYTES_MAX = 16 << 10;
+    private static final PacketWriter BEFORE_CONNECT = new PacketWriter(Version.V3_1_1, ClientLimits.DEFAULT);
+
+    private final Channel channel;
+    private PacketWriter writer = BEFORE_CONNECT;
+    private @Nullable ByteBuf gathered;
+    private boolean isFlushDue;
+
+    Output(Channel channel) {
+        this.channel = channel;
+    }
+
+    void use(PacketWriter clients) {
+        writer = clients;
+    }
+
+    /** Returns the packet's size. */
+    int send(ServerPacket packet) {
+        if (!channel.isOpen()) return 0;
+        ByteBuf out = gathered == null ? channel.alloc().ioBuffer() : gathered;
+        gathered = out;
+        int before = out.writerIndex();
+        writer.write(packet, System.currentTimeMillis(), out);
+        int bytes = out.writerIndex() - before;
+        if (out.readableBytes() >= GATHERED_BYTES_MAX) flush();
+        else if (!isFlushDue) {
+            isFlushDue = true;
+            channel.eventLoop().execute(this);
+        }
+        return bytes;
+    }
+
+    @Override
+    public void run() {
+        isFlushDue = false;
+        flush();
+    }
+
+    void flush() {
+        ByteBuf out = gathered;
+        gathered = null;
+        if (out == null) return;
+        if (out.isReadable()) channel.writeAndFlush(out);
+        else out.release();
+    }
+}

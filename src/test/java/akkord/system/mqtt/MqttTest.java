@@ -1,0 +1,597 @@
+package akkord.system.mqtt;
+
+import static akkord.system.mqtt.MqttSocket.client;
+import static akkord.system.mqtt.Packet.CLOSED;
+import static akkord.system.mqtt.Packet.CONNACK;
+import static akkord.system.mqtt.Packet.DISCONNECT;
+import static akkord.system.mqtt.Packet.PUBACK;
+import static akkord.system.mqtt.Packet.PUBCOMP;
+import static akkord.system.mqtt.Packet.PUBREC;
+import static akkord.system.mqtt.Packet.PUBREL;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import akkord.protocol.grpc.v1.ListMqttClientsRequest;
+import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
+import akkord.protocol.grpc.v1.MqttRetainedLevel;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.MqttMethods;
+import akkord.sharding.client.ServerAddress;
+import akkord.system.Eventually;
+import akkord.system.Ports;
+import akkord.system.RunningNode;
+import akkord.system.mqtt.MqttSocket.Options;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** One open node. To show that a message does not come, a test publishes a later one from the same client, which must come first. */
+@Execution(ExecutionMode.CONCURRENT)
+@ResourceLock("mqtt")
+class MqttTest {
+
+    private static final int PORT = Ports.free();
+    private static final Duration WITHIN = Duration.ofSeconds(90);
+    private static final int NO_LOCAL = 0x04;
+    private static final int RETAIN_AS_PUBLISHED = 0x08;
+    private static final int RETAINED_IF_NEW = 0x10;
+    private static final int NO_RETAINED = 0x20;
+
+    private static RunningNode node;
+    private static AkkordClient admin;
+
+    private final List<MqttSocket> sockets = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        node = RunningNode.start(
+                folder.resolve("node"),
+                "--mqtt-port=" + PORT,
+                "-Dbroker.num.partitions=3",
+                "-Dakkord.mqtt.sweep-interval=200ms",
+                "-Dakkord.mqtt.receive-maximum=50",
+                "-Dakkord.mqtt.packet-size-max=6MiB",
+                "-Dakkord.mqtt.retained-size-max=3MiB",
+                "-Dakkord.shared-reader.inbox-size-max=64KiB");
+        admin = new AkkordClient(ServerAddress.parse(node.server()), WITHIN);
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        node.close();
+    }
+
+    @AfterEach
+    void closeSockets() {
+        sockets.forEach(MqttSocket::close);
+        assertThat(node.logTail()).doesNotContain(" ERROR ", "Exception");
+    }
+
+    @Test
+    void aSubscriberGetsTheNewMatchingMessagesInTheirPublishersOrderAtTheLowerQos() {
+        for (boolean isV3 : List.of(false, true)) {
+            MqttSocket publisher =
+                    connect(isV3 ? client("").version3() : client("")).publish("home/old/temp", "before");
+            MqttSocket one = connect(isV3 ? client("").version3() : client("")).subscribe("home/+/temp", 1);
+            MqttSocket all = connect(client("")).subscribe("home/#", 2).subscribe("#", NO_RETAINED);
+
+            publisher
+                    .publish("$home/a/temp", "hidden")
+                    .publish("home/a/temp", "0", 0, false)
+                    .publish("home", "1", 1, false);
+            publisher.publish("home/a/b/temp", "2", 2, false).publish("home//temp", "3", 2, false);
+
+            assertThat(one.take(2))
+                    .extracting(each -> each.topic, Packet::qos)
+                    .containsExactly(tuple("home/a/temp", 0), tuple("home//temp", 1));
+            assertThat(all.take(4))
+                    .extracting(each -> each.payload, Packet::qos)
+                    .containsExactly(tuple("0", 0), tuple("1", 1), tuple("2", 2), tuple("3", 2));
+        }
+    }
+
+    @Test
+    void aClientThatSendsEverythingAtOnceAndClosesIsStillServed() {
+        MqttSocket subscriber = connect(client("")).subscribe("hasty", 0);
+        MqttSocket hasty = open();
+        Bytes all = client("").packet();
+        for (int number = 0; number < 3000; number++)
+            all.raw(hasty.publishPacket("hasty", "" + number, 0, 0, Bytes.of()).array());
+
+        assertThat(hasty.write(all.add(0xE0, 0)).read().type).isEqualTo(CONNACK);
+        hasty.close();
+
+        assertThat(subscriber.payloads(3000)).isEqualTo(numbers(3000));
+    }
+
+    @Test
+    void thePropertiesOfAMessageReachItsSubscribers() {
+        MqttSocket subscriber = connect(client(""));
+        subscriber.trySubscribe("props/+", 1, Bytes.of(0x0B, 7));
+        subscriber.trySubscribe("props/#", 0, Bytes.of(0x0B, 0x80, 1));
+        Bytes properties = Bytes.of(0x01, 1, 0x02)
+                .four(600)
+                .add(0x03)
+                .text("text/plain")
+                .add(0x08)
+                .text("reply/1")
+                .add(0x09)
+                .text("c");
+        properties
+                .add(0x26)
+                .text("k")
+                .text("1")
+                .add(0x26)
+                .text("content-type")
+                .text("own")
+                .add(0x26)
+                .text("k")
+                .text("2");
+
+        connect(client("")).tryPublish("props/größe", "ü", properties);
+
+        Packet got = subscriber.message();
+        assertThat(List.of(
+                        got.topic,
+                        got.payload,
+                        got.property(0x01),
+                        got.property(0x03),
+                        got.property(0x08),
+                        got.property(0x09)))
+                .containsExactly("props/größe", "ü", "1", "text/plain", "reply/1", "c");
+        assertThat(got.property(0x26)).isEqualTo("k=1,content-type=own,k=2");
+        assertThat(got.properties.get(0x0B)).containsExactlyInAnyOrder("7", "128");
+        assertThat(Integer.parseInt(got.property(0x02))).isBetween(400, 600);
+    }
+
+    @Test
+    void theOptionsOfASubscriptionApply() {
+        MqttSocket client = connect(client("")).publish("options/kept", "old", 1, true);
+        client.subscribe("options/own", 1 | NO_LOCAL)
+                .subscribe("options/kept", 1 | RETAIN_AS_PUBLISHED | RETAINED_IF_NEW);
+        assertThat(client.payloads(1)).containsExactly("old");
+        client.subscribe("options/kept", 1 | RETAIN_AS_PUBLISHED | RETAINED_IF_NEW)
+                .subscribe("options/plain", 1);
+
+        client.publish("options/own", "own")
+                .publish("options/kept", "new", 1, true)
+                .publish("options/plain", "plain", 1, true);
+
+        assertThat(client.take(2))
+                .extracting(each -> each.payload, Packet::isRetained)
+                .containsExactly(tuple("new", true), tuple("plain", false));
+        assertThat(List.of(
+                        client.unsubscribe("options/kept").code(),
+                        client.unsubscribe("options/kept").code()))
+                .containsExactly(0, 0x11);
+        assertThat(client.publish("options/kept", "gone")
+                        .publish("options/plain", "last")
+                        .payloads(1))
+                .containsExactly("last");
+    }
+
+    @Test
+    void topicAliasesWorkInBothDirections() {
+        MqttSocket client = connect(client("").with(Bytes.of(0x22).two(1))).subscribe("alias/#", 0);
+
+        client.tryPublish("alias/a", "1", Bytes.of(0x23).two(3));
+        client.tryPublish("", "2", Bytes.of(0x23).two(3));
+        client.publish("alias/b", "3");
+
+        assertThat(client.take(3))
+                .extracting(each -> each.topic, each -> each.property(0x23))
+                .containsExactly(tuple("alias/a", "1"), tuple("", "1"), tuple("alias/b", ""));
+    }
+
+    @Test
+    void theClientsReceiveMaximumAndPacketSizeAreKept() {
+        MqttSocket small = connect(
+                        client("").with(Bytes.of(0x21).two(2).add(0x27).four(100)))
+                .subscribe("window", 1);
+        MqttSocket witness = connect(client("")).subscribe("window", 0);
+        MqttSocket publisher = connect(client("")).publish("window", "x".repeat(100));
+        numbers(3).forEach(number -> publisher.publish("window", number));
+        witness.take(4);
+
+        Packet first = small.message();
+        assertThat(List.of(first.payload, small.message().payload)).containsExactly("0", "1");
+        assertThat(small.arrived()).isEmpty();
+        assertThat(small.acknowledge(PUBACK, first.id).payloads(1)).containsExactly("2");
+    }
+
+    @Test
+    void thousandsOfRetainedMessagesArriveByOneWildcardAlsoAcrossAReconnect() throws Exception {
+        MqttSocket publisher = connect(client(""));
+        for (int number = 0; number < 3000; number++)
+            publisher.write(
+                    publisher.publishPacket("kept/" + number + "/config", "" + number, 3, 1 + number, Bytes.of()));
+        for (int number = 0; number < 3000; number++) publisher.expect(PUBACK, 1 + number);
+        publisher
+                .publish("kept/0/config", "", 1, true)
+                .publish("kept/1/state", "on", 0, true)
+                .publish("kept/1", "1", 1, true);
+
+        MqttSocket first = connect(client("collector").persistent()).subscribe("kept/+/config", 1);
+        List<Packet> all = new ArrayList<>(first.take(1000));
+        first.disconnect();
+        all.addAll(connect(client("collector").persistent()).take(1999));
+
+        assertThat(all)
+                .allMatch(Packet::isRetained)
+                .extracting(each -> each.payload)
+                .doesNotHaveDuplicates()
+                .doesNotContain("0", "on");
+        assertThat(admin.call(
+                                MqttMethods.LIST_RETAINED,
+                                ListMqttRetainedRequest.newBuilder()
+                                        .setPrefix("kept/1/")
+                                        .build())
+                        .getLevelsList())
+                .extracting(
+                        MqttRetainedLevel::getLevel, level -> level.getPayload().toStringUtf8())
+                .containsExactly(tuple("config", "1"), tuple("state", "on"));
+    }
+
+    @Test
+    void aRetainedMessageAboveTheLimitIsRefusedAndNoneIsDropped() {
+        MqttSocket client = connect(client("")).publish("full/first", "first", 1, true);
+        int stored = 0;
+        Packet response;
+        do
+            response = client.write(client.publishPacket("full/" + stored++, "x".repeat(900_000), 3, 1, Bytes.of()))
+                    .response();
+        while (response.code() == 0 && stored < 10);
+
+        assertThat(response.code()).isEqualTo(0x97);
+        assertThat(response.reason()).contains("retained-size-max");
+        for (int number = 0; number < stored; number++) client.publish("full/" + number, "", 1, true);
+        assertThat(client.subscribe("full/#", 1).payloads(1)).containsExactly("first");
+    }
+
+    @Test
+    void aPersistentSessionGetsWhatItMissedAndAgainWhatItDidNotAcknowledge() {
+        MqttSocket publisher = connect(client(""));
+        MqttSocket first = connect(client("returning").version3().persistent()).subscribe("missed/#", 2);
+        publisher
+                .publish("missed/a", "acknowledged")
+                .publish("missed/b", "held")
+                .publish("missed/c", "received", 2, false);
+        first.take(1);
+        Packet held = first.message();
+        Packet received = first.message();
+        first.acknowledge(PUBREC, received.id).expect(PUBREL, received.id).disconnect();
+        publisher.publish("missed/d", "at QoS 0", 0, false).publish("missed/e", "offline");
+        connect(client("")).subscribe("missed/sync", 0);
+
+        MqttSocket second = connect(client("returning").version3().persistent());
+
+        assertThat(List.of(first.connAck().isSessionPresent, second.connAck().isSessionPresent))
+                .containsExactly(false, true);
+        assertThat(second.message())
+                .extracting(each -> each.id, each -> each.payload, Packet::isDup)
+                .containsExactly(held.id, "held", true);
+        assertThat(second.expect(PUBREL, received.id).payloads(1)).containsExactly("offline");
+        assertThat(connect(client("returning").version3()).connAck().isSessionPresent)
+                .isFalse();
+    }
+
+    @Test
+    void aQos2MessageThatIsSentAgainAfterAReconnectIsStoredOnce() {
+        MqttSocket subscriber = connect(client("")).subscribe("once", 2);
+        MqttSocket first = connect(client("careful").persistent());
+        first.write(first.publishPacket("once", "first", 4, 9, Bytes.of()))
+                .expect(PUBREC, 9)
+                .close();
+
+        MqttSocket second = connect(client("careful").persistent());
+        second.write(second.publishPacket("once", "first", 4 | 8, 9, Bytes.of()))
+                .expect(PUBREC, 9);
+        second.acknowledge(PUBREL, 9).expect(PUBCOMP, 9);
+        second.write(second.publishPacket("once", "second", 4, 9, Bytes.of())).expect(PUBREC, 9);
+
+        assertThat(subscriber.payloads(2)).containsExactly("first", "second");
+    }
+
+    @Test
+    void aQos2MessageThatIsRepeatedOnItsConnectionIsStoredOnce() {
+        MqttSocket subscriber = connect(client("")).subscribe("repeated", 1);
+        MqttSocket impatient = connect(client("impatient").version3().persistent());
+        impatient
+                .write(impatient.publishPacket("repeated", "first", 4, 1, Bytes.of()))
+                .expect(PUBREC, 1);
+
+        impatient.write(impatient
+                .publishPacket("repeated", "second", 4, 2, Bytes.of())
+                .raw(impatient
+                        .publishPacket("repeated", "first", 4 | 8, 1, Bytes.of())
+                        .array())
+                .add(0x62, 2, 0, 1)
+                .raw(impatient
+                        .publishPacket("repeated", "third", 4, 3, Bytes.of())
+                        .array()));
+
+        assertThat(subscriber.payloads(3)).containsExactly("first", "second", "third");
+    }
+
+    @Test
+    void sessionsAndMessagesExpire() {
+        connect(client("patient").persistent()).subscribe("expiry", 1).disconnect();
+        MqttSocket publisher = connect(client(""));
+        publisher
+                .write(publisher.publishPacket(
+                        "expiry", "short-lived", 3, 1, Bytes.of(0x02).four(1)))
+                .expect(PUBACK, 1);
+        publisher.publish("expiry", "lasting");
+        connect(client("brief").expiring(1)).subscribe("expiry", NO_RETAINED).disconnect();
+
+        Eventually.holds(
+                "the session expires",
+                WITHIN,
+                () -> admin.call(
+                                        MqttMethods.LIST_CLIENTS,
+                                        ListMqttClientsRequest.newBuilder()
+                                                .setPrefix("brief")
+                                                .build())
+                                .getClientsCount()
+                        == 0);
+
+        assertThat(connect(client("brief").expiring(1)).connAck().isSessionPresent)
+                .isFalse();
+        assertThat(connect(client("patient").persistent()).payloads(1)).containsExactly("lasting");
+        assertThat(publisher.subscribe("expiry", 1).publish("expiry", "live").payloads(1))
+                .containsExactly("live");
+    }
+
+    @Test
+    void aWillIsPublishedUnlessTheClientDisconnectsOrReturnsInTime() {
+        MqttSocket watcher = connect(client("")).subscribe("wills/#", 1);
+        connect(client("polite").will("wills/polite", "polite", 0)).disconnect();
+        connect(client("back").persistent().will("wills/back", "back", 1000)).close();
+        connect(client("back").persistent());
+
+        connect(client("gone").version3().will("wills/gone", "gone", 0)).close();
+        assertThat(watcher.payloads(1)).containsExactly("gone");
+        connect(client("late").persistent().will("wills/late", "late", 1)).close();
+        MqttSocket silent = connect(client("silent").keepAlive(1).will("wills/silent", "silent", 0));
+
+        assertThat(watcher.payloads(2)).containsExactlyInAnyOrder("late", "silent");
+        assertThat(silent.read().code()).isEqualTo(0x8D);
+    }
+
+    @Test
+    void atATakeoverTheOldWillPrecedesTheNewConnectionsMessages() {
+        MqttSocket watcher = connect(client("")).subscribe("status", 1);
+        MqttSocket old = connect(client("device").will("status", "offline", 0));
+
+        connect(client("device")).publish("status", "online");
+
+        assertThat(watcher.payloads(2)).containsExactly("offline", "online");
+        assertThat(old.read()).extracting(each -> each.type, Packet::code).containsExactly(DISCONNECT, 0x8E);
+    }
+
+    @Test
+    void aSharedSubscriptionGivesEachMessageToOneMemberAndKeepsThoseOfAMemberThatLeft() {
+        Bytes one = Bytes.of(0x21).two(1);
+        MqttSocket publisher = connect(client("")).publish("jobs/a", "before");
+        MqttSocket stuck = connect(client("").with(one)).subscribe("$share/workers/jobs/+", 1);
+        MqttSocket other = connect(client("")).subscribe("$share/auditors/jobs/+", 2);
+        numbers(20).forEach(number -> publisher.publish("jobs/a", number).publish("jobs/a/b", "no match"));
+        assertThat(stuck.message().payload).isEqualTo("0");
+
+        MqttSocket worker = connect(client("worker").persistent()).subscribe("$share/workers/jobs/+", 1);
+        assertThat(worker.payloads(19)).isEqualTo(numbers(20).subList(1, 20));
+        stuck.close();
+        assertThat(worker.payloads(1)).containsExactly("0");
+        assertThat(other.payloads(20)).isEqualTo(numbers(20));
+
+        worker.unsubscribe("$share/workers/jobs/+");
+        other.close();
+        Eventually.holds(
+                "the queues are deleted",
+                WITHIN,
+                () -> !node.run("topic", "list").succeeded().out().contains("share"));
+    }
+
+    @Test
+    void aSubscriberThatDoesNotReadDelaysNobodyAndLosesNothing() throws Exception {
+        MqttSocket slow = connect(client("")).subscribe("flood", 0);
+        MqttSocket fast = connect(client("")).subscribe("flood", 0);
+        MqttSocket publisher = connect(client(""));
+        String padding = " " + "x".repeat(100_000);
+
+        for (String number : numbers(200)) {
+            publisher.publish("flood", number + padding);
+            assertThat(fast.message().payload).startsWith(number + " ");
+        }
+
+        for (String number : numbers(200)) assertThat(slow.message().payload).startsWith(number + " ");
+        Eventually.holds("the fallback is counted", WITHIN, () -> metrics()
+                .lines()
+                .anyMatch(line -> line.matches("akkord_mqtt_fallbacks_total [1-9].*")));
+    }
+
+    @Test
+    void routedMessagesAreRecordsThatKafkasClientsReadAndWrite() throws Exception {
+        connect(client("offline").persistent()).subscribe("sensors/#", 1).disconnect();
+        MqttSocket subscriber = connect(client("")).subscribe("sensors/#", 1);
+        node.run("topic", "create", "sensors", "--partitions=1").succeeded();
+        Map<String, Object> kafka = Map.of("bootstrap.servers", node.kafkaServer());
+        try (KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(kafka, new StringSerializer(), new StringSerializer());
+                KafkaConsumer<String, String> consumer =
+                        new KafkaConsumer<>(kafka, new StringDeserializer(), new StringDeserializer())) {
+            producer.send(new ProducerRecord<>("sensors", "sensors/1/temp", "before the route"))
+                    .get();
+            node.run("mqtt", "route", "set", "sensors/+/temp", "sensors").succeeded();
+            assertThat(node.run("mqtt", "route", "list").succeeded().out())
+                    .containsPattern("sensors/\\+/temp +sensors");
+
+            connect(client("s1"))
+                    .tryPublish(
+                            "sensors/1/temp", "21", Bytes.of(0x26).text("unit").text("C"));
+            ProducerRecord<String, String> fromKafka = new ProducerRecord<>("sensors", "sensors/2/temp", "22");
+            fromKafka.headers().add("trace", "t1".getBytes(UTF_8)).add("binary", new byte[] {-1});
+            producer.send(fromKafka);
+            producer.send(new ProducerRecord<>("sensors", "without a key")).get();
+
+            assertThat(subscriber.take(3))
+                    .extracting(each -> each.topic, each -> each.payload, each -> each.property(0x26))
+                    .containsExactly(
+                            tuple("sensors/1/temp", "21", "unit=C"),
+                            tuple("sensors/2/temp", "22", "trace=t1"),
+                            tuple("sensors", "without a key", ""));
+            consumer.assign(List.of(new TopicPartition("sensors", 0)));
+            consumer.seek(new TopicPartition("sensors", 0), 1);
+            ConsumerRecord<String, String> record =
+                    consumer.poll(WITHIN).iterator().next();
+            assertThat(List.of(record.key(), record.value())).containsExactly("sensors/1/temp", "21");
+            assertThat(record.headers())
+                    .extracting(header -> header.key() + "=" + new String(header.value(), UTF_8))
+                    .containsExactly("mqtt-qos=1", "mqtt-client-id=s1", "unit=C");
+        }
+        node.run("mqtt", "route", "remove", "sensors/+/temp").succeeded();
+
+        assertThat(connect(client("offline").persistent()).payloads(1)).containsExactly("21");
+    }
+
+    @Test
+    void aMessageOfSeveralMebibytesPassesIfItsTopicAllowsIt() {
+        node.run("topic", "create", "images", "--config", "max.message.bytes=5000000")
+                .succeeded();
+        node.run("mqtt", "route", "set", "large/image", "images").succeeded();
+        MqttSocket client = connect(client("")).subscribe("large/#", 1);
+        String image = "x".repeat(4 << 20);
+
+        Packet refused = client.tryPublish("large/other", image, Bytes.of());
+
+        assertThat(List.of(refused.type, refused.code())).containsExactly(PUBACK, 0x97);
+        assertThat(refused.reason()).contains("max.message.bytes");
+        assertThat(client.publish("large/image", image).message().payload.equals(image))
+                .isTrue();
+        assertThat(connect(client("").version3()).tryPublish("large/other", image, Bytes.of()).type)
+                .isEqualTo(CLOSED);
+    }
+
+    @Test
+    void anOperatorListsAndKicksClients() {
+        MqttSocket watcher = connect(client("")).subscribe("kicked", 1);
+        MqttSocket listed =
+                connect(client("listed").persistent().will("kicked", "gone", 0)).subscribe("orders/#", 1);
+        assertThat(node.run("mqtt", "clients", "--prefix=listed").succeeded().out())
+                .containsPattern("listed +connected .* 5 +orders/#");
+
+        node.run("mqtt", "kick", "listed").succeeded();
+
+        assertThat(listed.read().code()).isEqualTo(0x98);
+        assertThat(watcher.payloads(1)).containsExactly("gone");
+        node.run("mqtt", "kick", "listed", "--end-session").succeeded();
+        assertThat(connect(client("listed").persistent()).connAck().isSessionPresent)
+                .isFalse();
+    }
+
+    @Test
+    void badInputGetsItsReasonCodeAndDisturbsNobodyElse() {
+        MqttSocket bystander = connect(client("")).subscribe("calm", 1);
+        MqttSocket any = open();
+        Bytes tooMany = Bytes.of();
+        for (int id = 1; id <= 51; id++)
+            tooMany.raw(any.publishPacket("q2", "", 4, id, Bytes.of()).array());
+        Map<Bytes, Integer> codes = Map.of(
+                client("again").packet(),
+                0x82,
+                Bytes.of(0x30, 5, 0, 2, 0xC0, 0x80, 0),
+                0x81,
+                Bytes.of(0x30, 0xFF, 0xFF, 0xFF, 0x7F),
+                0x95,
+                Bytes.of(0x30, 0xFF, 0xFF, 0xFF, 0xFF, 1),
+                0x81,
+                any.publishPacket("a/#", "", 0, 0, Bytes.of()),
+                0x90,
+                any.publishPacket("", "", 0, 0, Bytes.of(0x23).two(1)),
+                0x82,
+                any.publishPacket("a", "", 0, 0, Bytes.of(0x23).two(999)),
+                0x94,
+                tooMany,
+                0x93);
+
+        codes.forEach((bad, code) -> {
+            MqttSocket client = connect(client("")).write(bad);
+            Packet last = client.read();
+            while (last.type == PUBREC) last = client.read();
+            assertThat(List.of(last.type, last.code(), client.read().type))
+                    .as("%s", last)
+                    .containsExactly(DISCONNECT, code, CLOSED);
+        });
+
+        assertThat(open().write(Bytes.of().raw("GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8)))
+                        .read()
+                        .type)
+                .isEqualTo(CLOSED);
+        assertThat(open().write(Bytes.of()
+                                .text("MQTT")
+                                .add(6, 2, 0, 0)
+                                .text("x")
+                                .packet(0x10))
+                        .read()
+                        .code())
+                .isEqualTo(1);
+        assertThat(open().tryConnect(client("").version3().persistent()).code()).isEqualTo(2);
+        assertThat(bystander.trySubscribe("a/#/b", 0, Bytes.of()).code()).isEqualTo(0x8F);
+        assertThat(bystander
+                        .acknowledge(PUBACK, 77)
+                        .acknowledge(PUBREL, 78)
+                        .response()
+                        .code())
+                .isEqualTo(0x92);
+        assertThat(bystander.publish("calm", "still here").payloads(1)).containsExactly("still here");
+        Eventually.holds(
+                "the log names the cause", WITHIN, () -> node.logTail().contains("a string is not valid UTF-8"));
+    }
+
+    private static String metrics() throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.server() + "/metrics"))
+                .version(HttpClient.Version.HTTP_1_1)
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    private MqttSocket connect(Options options) {
+        return open().connect(options);
+    }
+
+    private MqttSocket open() {
+        MqttSocket socket = MqttSocket.open(PORT);
+        sockets.add(socket);
+        return socket;
+    }
+}

@@ -1,0 +1,2 @@
+/** The MQTT door of a real node, with a client that writes packets by hand. */
+package akkord.system.mqtt;
