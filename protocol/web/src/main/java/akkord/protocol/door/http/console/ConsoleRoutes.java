@@ -47,8 +47,12 @@ import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
 import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.Groups;
+import akkord.protocol.grpc.v1.KickMqttClientRequest;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
+import akkord.protocol.grpc.v1.ListMqttClientsRequest;
+import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
+import akkord.protocol.grpc.v1.ListMqttRoutesRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.ListQueuesRequest;
 import akkord.protocol.grpc.v1.ListQuotasRequest;
@@ -62,6 +66,7 @@ import akkord.protocol.grpc.v1.MeasureNodesRequest;
 import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
 import akkord.protocol.grpc.v1.Monitor;
+import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.PauseBalanceRequest;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -199,6 +204,10 @@ public final class ConsoleRoutes {
                 unary(Balance.class, "Drain", DrainNodeRequest::getDefaultInstance, Balance::drain),
                 unary(Balance.class, "Undrain", UndrainNodeRequest::getDefaultInstance, Balance::undrain),
                 unary(Balance.class, "Unpin", UnpinTopicRequest::getDefaultInstance, Balance::unpin),
+                unary(Mqtt.class, "ListClients", ListMqttClientsRequest::getDefaultInstance, Mqtt::listClients),
+                unary(Mqtt.class, "KickClient", KickMqttClientRequest::getDefaultInstance, Mqtt::kickClient),
+                unary(Mqtt.class, "ListRoutes", ListMqttRoutesRequest::getDefaultInstance, Mqtt::listRoutes),
+                unary(Mqtt.class, "ListRetained", ListMqttRetainedRequest::getDefaultInstance, Mqtt::listRetained),
                 unary(Security.class, "ListUsers", ListUsersRequest::getDefaultInstance, Security::listUsers),
                 unary(Security.class, "SetUser", SetUserRequest::getDefaultInstance, Security::setUser),
                 unary(Security.class, "RemoveUser", RemoveUserRequest::getDefaultInstance, Security::removeUser),
