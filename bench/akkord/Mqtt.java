@@ -1,0 +1,158 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * MQTT 3.1.1 clients on one thread, for any broker. Messages have 100 bytes.
+ *
+ * <pre>
+ * Mqtt PORT publish MESSAGES     100 publishers at QoS 1, each with one message outstanding; prints messages a second
+ * Mqtt PORT fan-out DELIVERIES   one publisher, 1,000 subscribers at QoS 0, one message at a time; prints deliveries a second
+ * Mqtt PORT connect CLIENTS      persistent sessions connect at once and subscribe; prints the seconds, and stays until its input ends
+ * </pre>
+ */
+public final class Mqtt {
+
+    private static final int CONNACK = 2;
+    private static final int PUBLISH = 3;
+    private static final int PUBACK = 4;
+    private static final int SUBACK = 9;
+    private static final byte[] PAYLOAD = new byte[100];
+
+    private final Selector selector = Selector.open();
+    private final InetSocketAddress server;
+    private final long[] received = new long[16];
+    private long publishesLeft;
+
+    private final class Client {
+        final SocketChannel channel = SocketChannel.open();
+        final ByteBuffer input = ByteBuffer.allocate(1024);
+        final byte[] hello;
+        final byte[] message;
+
+        /** @param filter null for a publisher */
+        Client(String id, boolean isPersistent, String filter, int qos) throws IOException {
+            ByteArrayOutputStream first = new ByteArrayOutputStream();
+            first.write(packet(0x10, text("MQTT"), new byte[] {4, (byte) (isPersistent ? 0 : 2), 2, 0}, text(id)));
+            if (filter != null) first.write(packet(0x82, new byte[] {0, 1}, text(filter), new byte[] {(byte) qos}));
+            hello = first.toByteArray();
+            message = filter == null ? packet(0x32, text("load/" + id), new byte[] {0, 1}, PAYLOAD) : null;
+            channel.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT, this);
+            if (channel.setOption(StandardSocketOptions.TCP_NODELAY, true).connect(server)) greet();
+        }
+
+        void greet() throws IOException {
+            channel.finishConnect();
+            channel.keyFor(selector).interestOps(SelectionKey.OP_READ);
+            write(hello);
+        }
+
+        void write(byte[] bytes) throws IOException {
+            for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) channel.write(rest);
+        }
+
+        /** All packets that these clients get are shorter than 128 bytes. */
+        void read() throws IOException {
+            if (channel.read(input) < 0) throw new IOException("the broker has closed a connection");
+            input.flip();
+            while (input.remaining() >= 2 && input.remaining() >= 2 + input.get(input.position() + 1)) {
+                int type = (input.get() & 0xFF) >> 4;
+                int end = input.get() + input.position();
+                if (type == CONNACK && input.get(end - 1) != 0) throw new IOException("the broker has refused a connection");
+                input.position(end);
+                received[type]++;
+                if (type == PUBACK && publishesLeft-- > 0) write(message);
+            }
+            input.compact();
+        }
+    }
+
+    private Mqtt(int port) throws IOException {
+        server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        Mqtt load = new Mqtt(Integer.parseInt(arguments[0]));
+        int count = Integer.parseInt(arguments[2]);
+        switch (arguments[1]) {
+            case "publish" -> load.publish(count);
+            case "fan-out" -> load.fanOut(count);
+            default -> load.connect(count);
+        }
+    }
+
+    private void publish(int messages) throws IOException {
+        List<Client> publishers = new ArrayList<>();
+        for (int number = 0; number < 100; number++) publishers.add(new Client("p" + number, false, null, 0));
+        runUntil(() -> received[CONNACK] == publishers.size());
+        long start = System.nanoTime();
+        publishesLeft = messages - publishers.size();
+        for (Client publisher : publishers) publisher.write(publisher.message);
+        runUntil(() -> received[PUBACK] >= messages);
+        System.out.printf("%.0f%n", messages * 1e9 / (System.nanoTime() - start));
+    }
+
+    private void fanOut(int deliveries) throws IOException {
+        int subscribers = 1000;
+        for (int number = 0; number < subscribers; number++) new Client("s" + number, false, "load/fan", 0);
+        Client publisher = new Client("fan", false, null, 0);
+        runUntil(() -> received[SUBACK] == subscribers && received[CONNACK] > subscribers);
+        long start = System.nanoTime();
+        while (received[PUBLISH] < deliveries) {
+            long goal = received[PUBLISH] + subscribers;
+            publisher.write(publisher.message);
+            runUntil(() -> received[PUBLISH] >= goal);
+        }
+        System.out.printf("%.0f%n", deliveries * 1e9 / (System.nanoTime() - start));
+    }
+
+    private void connect(int clients) throws IOException {
+        long start = System.nanoTime();
+        for (int number = 0; number < clients; number++) {
+            new Client("device-" + number, true, "devices/" + number + "/commands", 1);
+            if (number % 100 == 0) handle(selector.selectNow());
+        }
+        runUntil(() -> received[SUBACK] == clients);
+        System.out.printf("%.1f%n", (System.nanoTime() - start) / 1e9);
+        System.in.readAllBytes();
+    }
+
+    private void runUntil(BooleanSupplier isDone) throws IOException {
+        while (!isDone.getAsBoolean()) if (!handle(selector.select(60_000))) throw new IOException("the broker is silent");
+    }
+
+    private boolean handle(int ready) throws IOException {
+        for (SelectionKey key : selector.selectedKeys()) {
+            Client client = (Client) key.attachment();
+            if (key.isConnectable()) client.greet();
+            else client.read();
+        }
+        selector.selectedKeys().clear();
+        return ready > 0;
+    }
+
+    private static byte[] text(String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        return ByteBuffer.allocate(2 + bytes.length).putShort((short) bytes.length).put(bytes).array();
+    }
+
+    private static byte[] packet(int firstByte, byte[]... fields) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(new byte[] {(byte) firstByte, 0});
+        for (byte[] field : fields) out.writeBytes(field);
+        byte[] packet = out.toByteArray();
+        packet[1] = (byte) (packet.length - 2);
+        return packet;
+    }
+}

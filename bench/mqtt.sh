@@ -1,0 +1,58 @@
+# shellcheck shell=bash
+# Sourced by `run`: MQTT clients at one node, and at Mosquitto if MOSQUITTO names its program.
+
+MQTT_MESSAGES="${MQTT_MESSAGES:-300000}"   # messages or deliveries in each case, after as many to warm up
+MQTT_CLIENTS="${MQTT_CLIENTS:-10000}"      # idle connections; needs as many open files
+
+mqtt_case() { # broker, pid, case
+  local before
+  client Mqtt "$MQTT_PORT" "$3" "$MQTT_MESSAGES" >/dev/null
+  before="$(cpu_seconds "$2")"
+  client Mqtt "$MQTT_PORT" "$3" "$MQTT_MESSAGES" >>"$WORK/mqtt-$1-$3-rate"
+  awk -v before="$before" -v after="$(cpu_seconds "$2")" -v n="$MQTT_MESSAGES" \
+    'BEGIN { printf "%.1f\n", (after - before) * 1e6 / n }' >>"$WORK/mqtt-$1-$3-cpu"
+}
+
+live_heap_bytes() { "${JAVA%java}jcmd" "$1" GC.class_histogram | awk '/^Total/ { print $3 }'; }
+
+# The clients connect twice; the second time they resume their sessions.
+mqtt_idle() {
+  local before seconds
+  before="$(live_heap_bytes "$NODE")"
+  client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS" </dev/null >/dev/null
+  coproc IDLE { client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS"; }
+  read -r seconds <&"${IDLE[0]}"
+  echo "$seconds" >>"$WORK/mqtt-reconnect"
+  echo $((($(live_heap_bytes "$NODE") - before) / MQTT_CLIENTS)) >>"$WORK/mqtt-heap"
+  eval "exec ${IDLE[1]}>&-"
+  wait "$IDLE_PID"
+}
+
+mqtt() {
+  local round broker name pid
+  for ((round = 1; round <= ROUNDS; round++)); do
+    say "mqtt: round $round of $ROUNDS"
+    MQTT_PORT="$(free_ports 1)"
+    AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dakkord.mqtt.port=$MQTT_PORT" start_akkord "$WORK/data"
+    for name in publish fan-out; do mqtt_case Akkord "$NODE" "$name"; done
+    mqtt_idle
+    end TERM "$NODE"
+    rm -rf "$WORK/data"
+    [ -n "${MOSQUITTO:-}" ] || continue
+    printf 'listener %s 127.0.0.1\nallow_anonymous true\nconnection_messages false\nset_tcp_nodelay true\n' "$MQTT_PORT" >"$WORK/mosquitto.conf"
+    "$MOSQUITTO" -c "$WORK/mosquitto.conf" >"$WORK/mosquitto.log" 2>&1 &
+    pid=$!
+    STARTED+=("$pid")
+    await_line "$pid" ' running' "$WORK/mosquitto.log"
+    for name in publish fan-out; do mqtt_case Mosquitto "$pid" "$name"; done
+    end TERM "$pid"
+  done
+  for broker in Akkord ${MOSQUITTO:+Mosquitto}; do
+    for name in publish fan-out; do
+      result "MQTT $name, $broker" messages/s "$WORK/mqtt-$broker-$name-rate"
+      result "MQTT $name, $broker's CPU for a message" µs "$WORK/mqtt-$broker-$name-cpu"
+    done
+  done
+  result "MQTT, $MQTT_CLIENTS clients reconnect and subscribe" s "$WORK/mqtt-reconnect"
+  result "MQTT, heap of an idle subscribed connection" bytes "$WORK/mqtt-heap"
+}
