@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-api</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-schemas</artifactId></dependency>
     <!-- provided: it is on the class path of the engine's process, and not on the node's -->
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>provided</scope></dependency>
   </dependencies>

@@ -15,7 +15,8 @@ class LiveQueryFailoverTest {
 
     @Test
     void theQueriesAreSpreadAndGoOnElsewhereWhenTheirNodeIsKilled(@TempDir Path folder) throws Exception {
-        try (RunningCluster cluster = RunningCluster.start(folder, 3, "-Dakkord.sql.niceness=0")) {
+        try (RunningCluster cluster =
+                RunningCluster.start(folder, 3, "-Dakkord.sql.niceness=0", "-Dbroker.default.replication.factor=3")) {
             RunningNode asked = cluster.node(1);
             LiveScenario scenario = new LiveScenario();
             scenario.start(asked);

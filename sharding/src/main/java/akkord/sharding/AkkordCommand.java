@@ -43,6 +43,7 @@ public final class AkkordCommand implements Runnable {
             ConsumeCommand.class,
             QueryCommand.class,
             SqlCommand.class,
+            ExampleCommand.class,
             GroupCommand.class,
             QueueCommand.class,
             TransactionCommand.class,

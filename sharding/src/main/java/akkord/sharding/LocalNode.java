@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One node of {@code akkord local}: a process of its own, whose output goes to a file. */
+/** One node of {@code akkord local} or {@code akkord example}: a process of its own, whose output goes to a file. */
 final class LocalNode {
 
     private static final String READY = "akkord: node ";
@@ -86,6 +86,13 @@ final class LocalNode {
 
     void stop() {
         process.destroy();
+    }
+
+    /** With the processes that it has started. */
+    void kill() {
+        List<ProcessHandle> children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
     }
 
     /** Returns the exit code, or null on timeout. */

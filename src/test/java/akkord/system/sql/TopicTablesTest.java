@@ -87,6 +87,51 @@ class TopicTablesTest {
     }
 
     @Test
+    void aRegisteredSchemaGivesTheColumnsAndDecodesKeysAndValues(@TempDir Path folder) throws Exception {
+        String avro =
+                "{'type':'record','name':'Parcel','fields':[{'name':'kg','type':'double'},{'name':'note','type':['null','string']},"
+                        + "{'name':'sent','type':{'type':'long','logicalType':'timestamp-millis'}},{'name':'seal','type':'bytes'},"
+                        + "{'name':'fee','type':{'type':'bytes','logicalType':'decimal','precision':6,'scale':2}}]}";
+        node.process
+                .run(
+                        "schema",
+                        "register",
+                        "parcels-value",
+                        Files.writeString(folder.resolve("v.avsc"), avro.replace('\'', '"'))
+                                .toString())
+                .succeeded();
+        node.process
+                .run(
+                        "schema",
+                        "register",
+                        "parcels-key",
+                        Files.writeString(folder.resolve("k.avsc"), "\"string\"")
+                                .toString())
+                .succeeded();
+        node.create("parcels", 1);
+        List<String> columns = List.of(
+                "kg|double precision", "note|text", "sent|timestamp with time zone", "seal|bytea", "fee|numeric");
+        assertThat(Rows.of(sql, "DESCRIBE parcels").subList(0, 5)).isEqualTo(columns);
+
+        String parcel =
+                "'p1'=={'kg':2,'note':null,'sent':'2026-03-01T12:00:00Z','seal':'AP8=','fee':1.5}\n".replace('\'', '"');
+        node.process
+                .run(
+                        parcel.getBytes(java.nio.charset.StandardCharsets.UTF_8),
+                        "produce",
+                        "parcels",
+                        "--key-separator",
+                        "==",
+                        "--key-schema=parcels-key",
+                        "--value-schema=parcels-value")
+                .succeeded();
+
+        assertThat(Rows.of(sql, "DESCRIBE parcels").subList(0, 5)).isEqualTo(columns);
+        assertThat(Rows.of(sql, "SELECT kg / 4, note, sent, seal, fee, _value->>'seal' FROM parcels WHERE _key = 'p1'"))
+                .containsExactly("0.5|null|2026-03-01 12:00:00+00|\\x00ff|1.50|AP8=");
+    }
+
+    @Test
     void onlyCommittedRecordsAreRead() throws Exception {
         node.topic("ledger", "{'n':1}");
         try (TransactionalProducer producer = node.client.transactionalProducer("sql-ledger")) {

@@ -1,7 +1,9 @@
 package akkord.protocol.engine.topic;
 
 import akkord.protocol.grpc.engine.FieldSummary;
+import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.schemas.Field;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
@@ -9,18 +11,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the names of the top-level fields in records, and the kinds of their values. */
 public final class FieldSurvey {
 
     private static final long EXACT_IN_DOUBLE = 1L << 53;
+    private static final int LONG_DIGITS = 19;
 
     /** Longer names get no column. Bounds what the node remembers of a topic. */
     private static final int NAME_CHARS_MAX = 255;
 
     private final Map<String, FieldSummary.Builder> fields = new LinkedHashMap<>();
+    private final RecordDecoder decoder;
     private final int fieldsMax;
+    private boolean hasEncodedKeys;
 
     /** The fields of the present record, which count only if all of it is valid. */
     private final List<Seen> seen = new ArrayList<>();
@@ -33,19 +40,64 @@ public final class FieldSurvey {
             boolean beyondDouble,
             boolean beyondLong) {}
 
-    FieldSurvey(List<FieldSummary> known, int fieldsMax) {
+    FieldSurvey(TopicColumns known, RecordDecoder decoder, int fieldsMax) {
+        this.decoder = decoder;
         this.fieldsMax = fieldsMax;
-        for (FieldSummary field : known) fields.put(field.getName(), field.toBuilder());
+        hasEncodedKeys = known.getHasEncodedKeys();
+        for (FieldSummary field : known.getFieldsList()) fields.put(field.getName(), field.toBuilder());
     }
 
+    /** The fields that the value's schema declares count as declared, whatever their values are. */
     public void add(FetchedRecord record) {
+        hasEncodedKeys = hasEncodedKeys || decoder.key(record) != null;
+        RecordDecoder.Decoded decoded = decoder.value(record);
+        byte[] json = decoded == null ? record.getValue().toByteArray() : decoded.json();
         seen.clear();
-        if (record.hasValue() && JsonObjects.read(record.getValue().toByteArray(), this::see))
-            seen.forEach(this::count);
+        if (json == null || !JsonObjects.read(json, this::see)) return;
+        if (decoded != null) {
+            declare(decoded.fields());
+            Set<String> declared = decoded.fields().stream().map(Field::name).collect(Collectors.toSet());
+            seen.removeIf(value -> declared.contains(value.name()));
+        }
+        for (Seen value : seen) count(value, "");
+    }
+
+    void declare(List<Field> declared) {
+        for (Field field : declared)
+            count(
+                    sample(field),
+                    FieldType.STRINGS.containsKey(field.kind().name())
+                            ? field.kind().name()
+                            : "");
+    }
+
+    boolean hasEncodedKeys() {
+        return hasEncodedKeys;
     }
 
     List<FieldSummary> summaries() {
         return fields.values().stream().map(FieldSummary.Builder::build).toList();
+    }
+
+    /** The widest value of a declared field. */
+    private static Seen sample(Field field) {
+        String name = field.name();
+        return switch (field.kind()) {
+            case BOOLEAN -> new Seen(name, JsonToken.VALUE_TRUE, 0, 0, false, false);
+            case INT, LONG -> new Seen(name, JsonToken.VALUE_NUMBER_INT, LONG_DIGITS, 0, false, false);
+            case FLOAT, DOUBLE ->
+                new Seen(name, JsonToken.VALUE_NUMBER_FLOAT, 0, FieldType.DECIMAL_DIGITS_MAX + 1, false, false);
+            case DECIMAL ->
+                new Seen(
+                        name,
+                        JsonToken.VALUE_NUMBER_FLOAT,
+                        field.precision() - field.scale(),
+                        field.scale(),
+                        true,
+                        true);
+            case JSON -> new Seen(name, JsonToken.START_OBJECT, 0, 0, false, false);
+            default -> new Seen(name, JsonToken.VALUE_STRING, 0, 0, false, false);
+        };
     }
 
     private void see(String name, JsonParser value) throws IOException {
@@ -75,12 +127,14 @@ public final class FieldSurvey {
         seen.add(new Seen(name, token, point - sign, fraction, false, false));
     }
 
-    private void count(Seen value) {
+    private void count(Seen value, String stringKind) {
         FieldSummary.Builder field = field(value.name());
         if (field == null) return;
         JsonToken token = value.token();
         if (token.isBoolean()) field.setBooleans(field.getBooleans() + 1);
-        else if (token == JsonToken.VALUE_STRING) field.setStrings(field.getStrings() + 1);
+        else if (token == JsonToken.VALUE_STRING)
+            field.setStringKind(field.getStrings() == 0 || field.getStringKind().equals(stringKind) ? stringKind : "")
+                    .setStrings(field.getStrings() + 1);
         else if (token.isStructStart()) field.setNested(field.getNested() + 1);
         else if (token.isNumeric())
             field.setNumbers(field.getNumbers() + 1)

@@ -1,6 +1,7 @@
 package akkord.protocol.engine.topic;
 
 import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
+import java.util.Map;
 import org.duckdb.DuckDBColumnType;
 
 /**
@@ -19,6 +20,15 @@ public record FieldType(Kind kind, String sql, int scale) {
     static final FieldType TEXT = new FieldType(Kind.TEXT, "VARCHAR", 0);
     static final FieldType JSON = new FieldType(Kind.JSON, "JSON", 0);
 
+    /** By the name of a schema's {@code Field.Kind}. DuckDB converts the text. */
+    static final Map<String, FieldType> STRINGS = Map.of(
+            "BYTES", formatted("BLOB"),
+            "UUID", formatted("UUID"),
+            "DATE", formatted("DATE"),
+            "TIME", formatted("TIME"),
+            "TIMESTAMP", formatted("TIMESTAMP WITH TIME ZONE"),
+            "LOCAL_TIMESTAMP", formatted("TIMESTAMP"));
+
     /** How values are taken from JSON and passed to DuckDB. */
     public enum Kind {
         BOOLEAN(DuckDBColumnType.BOOLEAN),
@@ -26,6 +36,7 @@ public record FieldType(Kind kind, String sql, int scale) {
         DOUBLE(DuckDBColumnType.DOUBLE),
         DECIMAL(DuckDBColumnType.VARCHAR),
         TEXT(DuckDBColumnType.VARCHAR),
+        FORMATTED(DuckDBColumnType.VARCHAR),
         JSON(DuckDBColumnType.VARCHAR);
 
         final DuckDBColumnType vector;
@@ -39,7 +50,7 @@ public record FieldType(Kind kind, String sql, int scale) {
     static FieldType of(FieldSummaryOrBuilder seen) {
         long most = Math.max(
                 Math.max(seen.getBooleans(), seen.getNumbers()), Math.max(seen.getStrings(), seen.getNested()));
-        if (seen.getStrings() == most) return TEXT;
+        if (seen.getStrings() == most) return STRINGS.getOrDefault(seen.getStringKind(), TEXT);
         if (seen.getNested() == most) return JSON;
         return seen.getNumbers() == most ? number(seen) : BOOLEAN;
     }
@@ -54,7 +65,12 @@ public record FieldType(Kind kind, String sql, int scale) {
         return new FieldType(Kind.DECIMAL, "DECIMAL(" + DECIMAL_DIGITS_MAX + "," + scale + ")", scale);
     }
 
+    private static FieldType formatted(String sql) {
+        return new FieldType(Kind.FORMATTED, sql, 0);
+    }
+
     String expression(String source) {
+        if (sql.equals("BLOB")) return "from_base64(" + source + ")";
         return "CAST(" + source + " AS " + sql + ")";
     }
 }

@@ -43,7 +43,7 @@ final class FieldVector {
     }
 
     /** False if the value does not have the column's type. @param json what the parser reads */
-    boolean read(int row, JsonParser value, byte[] json) throws IOException {
+    boolean read(int row, JsonParser value, byte[] json, boolean isDecoded) throws IOException {
         JsonToken token = value.currentToken();
         clear(row);
         if (token == JsonToken.VALUE_NULL) return true;
@@ -53,7 +53,14 @@ final class FieldVector {
                 token == JsonToken.VALUE_NUMBER_INT
                         && value.getNumberType() != JsonParser.NumberType.BIG_INTEGER
                         && set(row, value.getLongValue());
-            case DOUBLE -> token.isNumeric() && set(row, Double.doubleToRawLongBits(value.getDoubleValue()));
+            case DOUBLE ->
+                token.isNumeric()
+                        ? setDouble(row, value.getDoubleValue())
+                        : isDecoded && setNotFinite(row, value.getText());
+            case FORMATTED ->
+                token == JsonToken.VALUE_STRING
+                        && isDecoded
+                        && set(row, value.getText().getBytes(UTF_8));
             case DECIMAL -> token.isNumeric() && setDecimal(row, value);
             case TEXT -> {
                 set(
@@ -86,6 +93,15 @@ final class FieldVector {
         else if (type.kind() == FieldType.Kind.INTEGER) vector.setLong(row, numbers[row]);
         else if (type.kind() == FieldType.Kind.DOUBLE) vector.setDouble(row, Double.longBitsToDouble(numbers[row]));
         else vector.setBoolean(row, numbers[row] != 0);
+    }
+
+    private boolean setDouble(int row, double number) {
+        return set(row, Double.doubleToRawLongBits(number));
+    }
+
+    /** JSON has no such numbers, so decoding writes them as strings. */
+    private boolean setNotFinite(int row, String text) {
+        return text.matches("NaN|-?Infinity") && setDouble(row, Double.parseDouble(text));
     }
 
     private boolean setDecimal(int row, JsonParser value) throws IOException {

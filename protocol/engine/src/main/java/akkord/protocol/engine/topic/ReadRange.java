@@ -51,6 +51,10 @@ public record ReadRange(
         return new ReadRange(partitions, offsets, timesMillis, Optional.of(only), recordsMax);
     }
 
+    ReadRange withAnyKey() {
+        return key.isEmpty() ? this : new ReadRange(partitions, offsets, timesMillis, Optional.empty(), recordsMax);
+    }
+
     public ReadRange withRecordsMax(long most) {
         return new ReadRange(partitions, offsets, timesMillis, key, most);
     }

@@ -11,8 +11,12 @@ import org.duckdb.DuckDBColumnType;
  *
  * @param problems asked once for each scan
  */
-public record RecordRows(
-        TopicTable table, long rows, Function<Problems, RecordCursor> records, Supplier<Problems> problems)
+record RecordRows(
+        TopicTable table,
+        RecordDecoder decoder,
+        long rows,
+        Function<Problems, RecordCursor> records,
+        Supplier<Problems> problems)
         implements RowSource {
 
     @Override
@@ -23,6 +27,6 @@ public record RecordRows(
     @Override
     public Scan scan(int[] columns) {
         Problems counted = problems.get();
-        return new RecordScan(table, columns, records.apply(counted), counted);
+        return new RecordScan(table, columns, records.apply(counted), decoder, counted);
     }
 }

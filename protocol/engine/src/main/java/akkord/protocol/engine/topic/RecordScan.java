@@ -3,10 +3,13 @@ package akkord.protocol.engine.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.engine.duckdb.RowSource;
+import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.google.common.base.Utf8;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,6 +23,7 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import org.duckdb.DuckDBDataChunkWriter;
 import org.duckdb.DuckDBWritableVector;
+import org.jspecify.annotations.Nullable;
 
 /** Writes records into DuckDB's chunks. Parses the values only if a field is needed. */
 final class RecordScan implements RowSource.Scan {
@@ -35,6 +39,7 @@ final class RecordScan implements RowSource.Scan {
     private final TopicTable table;
     private final int[] columns;
     private final RecordCursor cursor;
+    private final RecordDecoder decoder;
     private final Problems problems;
     private final Map<String, FieldVector> fields = new HashMap<>();
     private final FieldVector[] vectors;
@@ -47,9 +52,11 @@ final class RecordScan implements RowSource.Scan {
     private final List<String> misfits = new ArrayList<>();
     private final JsonObjects.FieldReader reader = this::readField;
     private byte[] json = new byte[0];
+    private boolean isDecoded;
     private int rows;
 
-    RecordScan(TopicTable table, int[] columns, RecordCursor cursor, Problems problems) {
+    RecordScan(TopicTable table, int[] columns, RecordCursor cursor, RecordDecoder decoder, Problems problems) {
+        this.decoder = decoder;
         this.table = table;
         this.columns = columns;
         this.cursor = cursor;
@@ -95,20 +102,27 @@ final class RecordScan implements RowSource.Scan {
         for (FieldVector vector : vectors) vector.clear(rows);
         if (!record.hasValue()) return;
         misfits.clear();
-        json = record.getValue().toByteArray();
+        RecordDecoder.Decoded decoded = decoder.value(record);
+        byte[] plain = decoded == null ? record.getValue().toByteArray() : decoded.json();
+        if (plain == null) {
+            count("a value that does not match its schema, whose fields are read as NULL", rows);
+            return;
+        }
+        json = plain;
+        isDecoded = decoded != null;
         if (JsonObjects.read(json, reader)) {
             for (int i = 0; i < misfits.size(); i++) count(misfits.get(i), rows);
             return;
         }
         for (FieldVector vector : vectors) vector.clear(rows);
-        String what = record.getValue().isValidUtf8() ? "a JSON object" : "UTF-8";
+        String what = Utf8.isWellFormed(json) ? "a JSON object" : "UTF-8";
         count("a value that is not " + what + ", whose fields are read as NULL", rows);
     }
 
     private void readField(String name, JsonParser value) throws IOException {
         FieldVector vector = fields.get(name);
         String misfit = null;
-        if (vector != null && !vector.read(rows, value, json)) misfit = vector.misfit();
+        if (vector != null && !vector.read(rows, value, json, isDecoded)) misfit = vector.misfit();
         if (vector == null && readsAllFields)
             misfit = "a field without a column (akkord.sql.columns-max), which only _value shows";
         if (misfit != null && !misfits.contains(misfit)) misfits.add(misfit);
@@ -124,10 +138,12 @@ final class RecordScan implements RowSource.Scan {
                 case TIMESTAMP -> writeTimestamp(vector, row);
                 case TOMBSTONE -> vector.setBoolean(row, !record.hasValue());
                 case KEY -> {
-                    if (record.hasKey()) texts[row] = text(record.getKey(), "a key", row);
+                    if (record.hasKey())
+                        texts[row] =
+                                text(table.decodesKeys() ? decoder.key(record) : null, record.getKey(), "a key", row);
                 }
                 case VALUE -> {
-                    if (record.hasValue()) texts[row] = text(record.getValue(), "a _value", row);
+                    if (record.hasValue()) texts[row] = text(decoder.value(record), record.getValue(), "a _value", row);
                 }
                 case HEADERS -> texts[row] = headers(record, row);
             }
@@ -142,10 +158,19 @@ final class RecordScan implements RowSource.Scan {
         if (millis > TIMESTAMP_MAX) count("a timestamp after the year 9999, which is read as NULL", row);
     }
 
+    /** A decoded string loses its quotes, so that such keys can be compared and joined. */
+    private byte[] text(RecordDecoder.@Nullable Decoded decoded, ByteString bytes, String what, int row) {
+        byte[] plain = decoded == null ? null : decoded.json();
+        if (plain == null) return text(bytes, what, row);
+        return plain[0] == '"' ? Trees.read(new String(plain, UTF_8)).asText().getBytes(UTF_8) : plain;
+    }
+
+    /** PostgreSQL's clients take a zero byte for the end of a text. */
     private byte[] text(ByteString bytes, String what, int row) {
-        if (bytes.isValidUtf8()) return bytes.toByteArray();
-        count(what + " that is not UTF-8, and is shown in hexadecimal", row);
-        return ("\\x" + HexFormat.of().formatHex(bytes.toByteArray())).getBytes(UTF_8);
+        byte[] raw = bytes.toByteArray();
+        if (bytes.isValidUtf8() && !Bytes.contains(raw, (byte) 0)) return raw;
+        count(what + " that is not text in UTF-8, and is shown in hexadecimal", row);
+        return ("\\x" + HexFormat.of().formatHex(raw)).getBytes(UTF_8);
     }
 
     /** A JSON object. Of headers with one name the last counts. */

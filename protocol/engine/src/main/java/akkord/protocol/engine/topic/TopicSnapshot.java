@@ -1,5 +1,6 @@
 package akkord.protocol.engine.topic;
 
+import akkord.protocol.engine.duckdb.RowSource;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.topic.ReadRange.Span;
 import akkord.protocol.grpc.engine.EngineSetup;
@@ -30,6 +31,7 @@ public final class TopicSnapshot {
     private final SessionLink link;
     private final EngineSetup setup;
     private final TopicState state;
+    private final RecordDecoder decoder;
     private final Progress discovery;
     private final Progress scans;
     private final List<Span> spans;
@@ -44,17 +46,24 @@ public final class TopicSnapshot {
     /** False if the statement only lists the topic in the catalogue. */
     private boolean isQueried;
 
-    TopicSnapshot(SessionLink link, EngineSetup setup, TopicState state, Progress discovery, Progress scans) {
+    TopicSnapshot(
+            SessionLink link,
+            EngineSetup setup,
+            TopicState state,
+            RecordDecoder decoder,
+            Progress discovery,
+            Progress scans) {
         this.link = link;
         this.setup = setup;
         this.state = state;
+        this.decoder = decoder;
         this.discovery = discovery;
         this.scans = scans;
         spans = state.getPartitionsList().stream()
                 .map(span -> new Span(span.getFrom(), span.getBelow()))
                 .toList();
         TopicColumns known = state.getColumns();
-        survey = new FieldSurvey(known.getFieldsList(), setup.getColumnsMax());
+        survey = new FieldSurvey(known, decoder, setup.getColumnsMax());
         unsurveyed = IntStream.range(0, state.getPartitionsCount())
                 .mapToObj(partition -> spans.get(partition)
                         .and(new Span(
@@ -79,12 +88,13 @@ public final class TopicSnapshot {
     /** Columns that fit all records in the range. */
     public TopicTable table(ReadRange range) {
         isQueried = true;
+        if (count(spans) == 0) survey.declare(decoder.declaredFields(name()));
         if (range.equals(ReadRange.ALL) || count(unsurveyed) <= setup.getDiscoveryRecordsMax()) surveyAll();
         else {
             sample();
             // The first records of the topic are not the first of its unsurveyed part.
             List<Span> part = within(range.recordsMax() == Long.MAX_VALUE ? unsurveyed : spans(), range);
-            survey(part, range);
+            survey(part, lookedUp(range));
         }
         return table();
     }
@@ -98,7 +108,7 @@ public final class TopicSnapshot {
 
     /** The columns as far as they are known. */
     public TopicTable table() {
-        return TopicTable.of(name(), survey.summaries());
+        return TopicTable.of(name(), survey.summaries(), survey.hasEncodedKeys());
     }
 
     /** For records beyond this snapshot. */
@@ -106,20 +116,22 @@ public final class TopicSnapshot {
         return survey;
     }
 
-    public RecordRows rows(TopicTable table, ReadRange range) {
+    public RowSource rows(TopicTable table, ReadRange wanted) {
+        ReadRange range = lookedUp(wanted);
         List<Span> part = within(spans(), range);
         long estimate = range.key().isPresent() ? 1 : Math.min(range.recordsMax(), count(part));
         return new RecordRows(
                 table,
+                decoder,
                 estimate,
                 counted -> new QueryCursor(link, name(), part, range, scans, counted),
                 this::newProblems);
     }
 
     /** For records beyond this snapshot. */
-    public RecordRows rows(
+    public RowSource rows(
             TopicTable table, long estimate, Function<Problems, RecordCursor> records, Supplier<Problems> counts) {
-        return new RecordRows(table, estimate, records, counts);
+        return new RecordRows(table, decoder, estimate, records, counts);
     }
 
     /** Counts that are reported with the statement's result. */
@@ -142,13 +154,21 @@ public final class TopicSnapshot {
         return all.notices();
     }
 
+    /** The indexes know a key by its bytes, which for an encoded key are not its text. */
+    private ReadRange lookedUp(ReadRange range) {
+        return survey.hasEncodedKeys() ? range.withAnyKey() : range;
+    }
+
     private void surveyAll() {
         if (count(unsurveyed) == 0) return;
         survey(unsurveyed, ReadRange.ALL);
         unsurveyed = spans().stream()
                 .map(span -> new Span(span.below(), span.below()))
                 .toList();
-        TopicColumns.Builder known = TopicColumns.newBuilder().setTopicId(id()).addAllFields(survey.summaries());
+        TopicColumns.Builder known = TopicColumns.newBuilder()
+                .setTopicId(id())
+                .addAllFields(survey.summaries())
+                .setHasEncodedKeys(survey.hasEncodedKeys());
         unsurveyed.forEach(span -> known.addReadBelow(span.below()));
         link.request(NodeCall.newBuilder().setRemember(known));
     }

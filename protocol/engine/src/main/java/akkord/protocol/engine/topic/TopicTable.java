@@ -13,14 +13,14 @@ import java.util.function.Predicate;
 import org.duckdb.DuckDBColumnType;
 
 /** A topic's columns: the fields of its values in the order in which they were first seen, then the {@link RecordColumn}s. */
-public record TopicTable(String topic, List<Field> fields) {
+public record TopicTable(String topic, List<Field> fields, boolean decodesKeys) {
 
     private static final List<RecordColumn> RECORD = List.of(RecordColumn.values());
 
     /** @param column differs from the name if another column has that name in any case, since DuckDB ignores case */
     public record Field(String name, String column, FieldType type) {}
 
-    static TopicTable of(String topic, List<FieldSummary> summaries) {
+    static TopicTable of(String topic, List<FieldSummary> summaries, boolean decodesKeys) {
         Set<String> taken = new HashSet<>(Set.of(""));
         for (RecordColumn column : RECORD) taken.add(column.columnName());
         List<Field> fields = new ArrayList<>();
@@ -30,7 +30,7 @@ public record TopicTable(String topic, List<Field> fields) {
             for (int n = 1; !taken.add(column.toLowerCase(Locale.ROOT)); n++) column = base + "_" + n;
             fields.add(new Field(summary.getName(), column, FieldType.of(summary)));
         }
-        return new TopicTable(topic, fields);
+        return new TopicTable(topic, fields, decodesKeys);
     }
 
     /** The columns that users see. */

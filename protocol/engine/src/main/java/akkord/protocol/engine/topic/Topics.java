@@ -21,6 +21,7 @@ public final class Topics {
 
     private final SessionLink link;
     private final EngineSetup setup;
+    private final RecordDecoder decoder;
     private final Progress discovery;
     private final Progress scans;
     private final Map<String, TopicSnapshot> snapshots = new LinkedHashMap<>();
@@ -29,6 +30,7 @@ public final class Topics {
     public Topics(SessionLink link, EngineSetup setup) {
         this.link = link;
         this.setup = setup;
+        decoder = new RecordDecoder(link);
         discovery = new Progress(link, true);
         scans = new Progress(link, false);
     }
@@ -91,7 +93,7 @@ public final class Topics {
     private TopicSnapshot exactly(String name) {
         return snapshots.computeIfAbsent(name, absent -> {
             TopicState state = link.call(NodeCall.newBuilder().setDescribeTopic(name), TopicState.parser());
-            return new TopicSnapshot(link, setup, state, discovery, scans);
+            return new TopicSnapshot(link, setup, state, decoder, discovery, scans);
         });
     }
 }

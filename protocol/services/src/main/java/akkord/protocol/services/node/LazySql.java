@@ -57,6 +57,7 @@ final class LazySql {
                 context.metadata(),
                 context.leaders(),
                 context.security().authorizer(),
+                context.schemas(),
                 creation,
                 services,
                 context.nodeId(),

@@ -2,6 +2,7 @@ package akkord.protocol.services.sql;
 
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.security.Authorizer;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Rights;
@@ -23,6 +24,7 @@ public record SqlContext(
         MetadataCache metadata,
         LocalLeaders leaders,
         Authorizer authorizer,
+        SchemaRegistry schemas,
         TopicCreation creation,
         Function<Login, CallerServices> services,
         int nodeId,

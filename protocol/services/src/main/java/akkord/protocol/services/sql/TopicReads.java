@@ -84,6 +84,8 @@ final class TopicReads implements EngineCalls {
             case LIST_TOPICS -> completedFuture(Optional.of(readableTopics()));
             case DESCRIBE_TOPIC -> describe(call.getDescribeTopic()).thenApply(Optional::of);
             case FETCH -> caller.service(Fetch.class).fetch(call.getFetch()).thenApply(Optional::of);
+            case SCHEMA ->
+                new SchemaReads(context, rights).find(call.getSchema()).thenApply(Optional::of);
             case QUERY -> open(call, context.system()).pull();
             case NEXT -> Objects.requireNonNull(queries.get(call.getId())).pull();
             default -> throw new IllegalArgumentException("no result for " + call.getKindCase());

@@ -64,8 +64,8 @@ public final class TopicCreation {
     }
 
     /** As {@link #orExisting}, for a topic that the cluster keeps for itself. */
-    public CompletionStage<TopicImage> internal(String name, int partitions, Map<String, String> config) {
-        return orExisting(new NewTopic(name, partitions, -1, List.of(), config, true));
+    public CompletionStage<TopicImage> internal(String name, int partitions, int replicas, Map<String, String> config) {
+        return orExisting(new NewTopic(name, partitions, replicas, List.of(), config, true));
     }
 
     private CompletionStage<TopicImage> orExisting(NewTopic topic) {
