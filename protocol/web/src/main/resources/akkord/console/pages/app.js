@@ -84,7 +84,7 @@ function Frame({ who, onSignOut }) {
         <nav aria-label="Sections">
           ${SECTIONS.map((one, at) => html`
             <a href=${link(one.id)} aria-current=${one === section && 'page'} aria-keyshortcuts=${at + 1}>
-              <${Icon} name=${one.id} /><span>${one.title}</span><kbd aria-hidden="true">${at + 1}</kbd>
+              <${Icon} name=${one.id} /><span>${one.title}</span>${at < 9 && html`<kbd aria-hidden="true">${at + 1}</kbd>`}
             </a>`)}
         </nav>
         <div class="tools">
