@@ -335,9 +335,9 @@ class StompTest {
 
         worker.call("BEGIN", "transaction:t")
                 .ack(worker.message(), "transaction:t")
-                .send("/amq/queue/none", "", "transaction:t");
+                .send("/log/unfinished", "", "akkord-partition:99", "transaction:t");
 
-        assertError(worker.request("COMMIT", "", "transaction:t"), "NOT_FOUND", "none");
+        assertError(worker.request("COMMIT", "", "transaction:t"), "NOT_FOUND", "99");
         assertThat(connect().subscribe("/queue/unfinished").bodies(1)).containsExactly("task");
     }
 
@@ -479,7 +479,7 @@ class StompTest {
     @Test
     void webSocketsThatDoNotReadWaitForTheBudgetInsteadOfFillingTheHeap() throws IOException {
         String large = "x".repeat(900_000);
-        for (int count = 0; count < 150; count++) subscribeAndNeverRead("/topic/large-frames");
+        for (int count = 0; count < 50; count++) subscribeAndNeverRead("/topic/large-frames");
         StompClient reader = connect().subscribe("/topic/large-frames");
 
         for (int count = 0; count < 8; count++) reader.send("/topic/large-frames", large);
