@@ -26,13 +26,13 @@ import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import akkord.system.Eventually;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -262,7 +262,7 @@ class DurableQueuesTest {
         declare("large", QueueOptions.builder());
         QueueMessage large = QueueMessage.of(ByteString.copyFrom(new byte[3 << 20]));
         for (int count = 0; count < 4; count++) publish("large", large);
-        assertThat(bytesOnDisk("large")).isGreaterThan(12 << 20);
+        assertThat(segmentBytes(node.folder.toFile(), "large")).isGreaterThan(12 << 20);
         assertRefused(
                 queues.publish("large", List.of(QueueMessage.of(large.body().concat(large.body())))),
                 "MESSAGE_TOO_LARGE");
@@ -270,7 +270,8 @@ class DurableQueuesTest {
         Inbox inbox = new Inbox(queues, "large", 10);
         for (int count = 0; count < 4; count++)
             assertThat(inbox.next(ACK).message()).isEqualTo(large);
-        Eventually.holds("the segments are deleted", WITHIN, () -> bytesOnDisk("large") < 4 << 20);
+        Eventually.holds(
+                "the segments are deleted", WITHIN, () -> segmentBytes(node.folder.toFile(), "large") < 4 << 20);
     }
 
     @Test
@@ -490,14 +491,15 @@ class DurableQueuesTest {
         return acl;
     }
 
-    private static long bytesOnDisk(String topic) throws IOException {
-        try (Stream<Path> files = Files.walk(node.folder)) {
-            return files.filter(
-                            file -> file.getParent().getFileName().toString().startsWith(topic + "-"))
-                    .filter(file -> file.getFileName().toString().contains(".log"))
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
+    /** Uses {@link File}, which does not fail on a file that is deleted meanwhile. */
+    private static long segmentBytes(File folder, String topic) {
+        long bytes = 0;
+        for (File file : Objects.requireNonNullElse(folder.listFiles(), new File[0])) {
+            if (file.isDirectory()) bytes += segmentBytes(file, topic);
+            else if (folder.getName().startsWith(topic + "-") && file.getName().contains(".log"))
+                bytes += file.length();
         }
+        return bytes;
     }
 
     private static void assertRefused(CompletionStage<?> call, String reason) {

@@ -90,7 +90,8 @@ final class SharePlane {
                         group.number("akkord.share.retry.ms"),
                         group.number("akkord.share.retry.max.ms"),
                         timersMax,
-                        System.currentTimeMillis() - clock.getAsLong()),
+                        // one less, because both clocks round down
+                        System.currentTimeMillis() - clock.getAsLong() - 1),
                 isSubscription);
     }
 
