@@ -49,6 +49,9 @@ final class QueueLoad implements AutoCloseable {
     QueueLoad(int firstPort, int nodes) {
         this.firstPort = firstPort;
         this.nodes = nodes;
+    }
+
+    void start() {
         for (int queue = 0; queue < QUEUES; queue++)
             for (int node = queue; node < queue + 2; node++) {
                 senders.add(reconnecting(node, queue, this::send, () -> isSending));

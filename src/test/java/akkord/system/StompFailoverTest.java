@@ -42,6 +42,7 @@ class StompFailoverTest {
             Received[] held = new Received[HELD_QUEUES];
             for (int queue = 0; queue < HELD_QUEUES; queue++) held[queue] = hold(holder, rival, "held-" + queue);
             hold(frozen, rival, "of-the-frozen-node");
+            load.start();
             load.awaitProgress();
 
             cluster.node(1).kill9();
