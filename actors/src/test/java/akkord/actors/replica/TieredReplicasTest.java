@@ -87,14 +87,14 @@ class TieredReplicasTest {
                 LogFolders.only(node.data),
                 node,
                 Clock.systemUTC())));
-        configure("true");
+        uploads(false);
         cluster.start(1);
         cluster.start(2);
         lead(1, BOTH);
         append(1, 2);
         cluster.stop(2);
         lead(1, List.of(1));
-        configure("false");
+        uploads(true);
         append(1, 4);
         cluster.awaitView(1, view -> view.localStartOffset() == 5);
     }
@@ -105,7 +105,8 @@ class TieredReplicasTest {
         journal.shutdownTestKit();
     }
 
-    private void configure(String copyDisable) {
+    /** A topic that does not upload also keeps its local records, and so their leader epochs. */
+    private void uploads(boolean uploads) {
         cluster.configure(
                 Map.of(
                         "remote.storage.enable",
@@ -113,11 +114,11 @@ class TieredReplicasTest {
                         "segment.index.bytes",
                         "4",
                         "local.retention.bytes",
-                        "0",
+                        uploads ? "0" : "-1",
                         "retention.ms",
                         "-1",
                         "remote.log.copy.disable",
-                        copyDisable),
+                        String.valueOf(!uploads)),
                 Map.of());
     }
 
@@ -180,7 +181,7 @@ class TieredReplicasTest {
     void anUncleanLeaderThatHasNewWritesDropsTheOtherHistoryAndItsFollowerCopiesWhatIsNotUploaded() throws Exception {
         cluster.stop(1);
         journalIsAway = true;
-        configure("true");
+        uploads(false);
         cluster.start(2);
         lead(2, List.of(2));
         append(2, 5);
