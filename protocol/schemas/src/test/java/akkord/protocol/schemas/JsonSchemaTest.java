@@ -77,6 +77,7 @@ class JsonSchemaTest {
             http://json-schema.org/draft-07/schema#        | 'id':'a','items':[true],'additionalItems':false   | [1]  | [1,2]
             https://json-schema.org/draft/2019-09/schema   | 'unevaluatedProperties':false,'allOf':[{'properties':{'a':{}}}] | {'a':1} | {'b':1}
             https://json-schema.org/draft/2020-12/schema   | 'prefixItems':[true],'items':false                | [1]  | [1,2]
+            https://json-schema.org/draft/2020-12/schema   | 'contains':{},'minContains':3,'maxContains':1      | 1    | [1]
             """)
     void eachDraftHasItsOwnKeywords(String draft, String keywords, String good, String bad) {
         ParsedSchema schema = jsonSchema("{'$schema':'" + draft + "'," + keywords + "}");

@@ -30,8 +30,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Has the library compile one schema with its references, and keeps the compiled form of each subschema for {@link Subschema}. */
 final class JsonCompiler {
 
-    /** The library would assert these, though the specification does not ask for it. */
-    private static final Set<String> ANNOTATIONS = Set.of("contentEncoding", "contentMediaType", "notAllowed", "id");
+    /** The library would assert more for these than the specification does. Its {@code contains} applies both bounds. */
+    private static final Set<String> ANNOTATIONS =
+            Set.of("contentEncoding", "contentMediaType", "notAllowed", "id", "minContains", "maxContains");
 
     private final SchemaLimits limits;
     private final Map<JsonNode, Schema> compiled = Collections.synchronizedMap(new IdentityHashMap<>());
