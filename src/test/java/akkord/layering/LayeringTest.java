@@ -30,18 +30,26 @@ class LayeringTest {
 
     private static final String[] PURE_CORES = {
         "akkord.protocol.memory.core..",
+        "akkord.protocol.services.fanout.core..",
+        "akkord.protocol.door.mqtt.state..",
+        "akkord.protocol.door.mqtt.session..",
         "akkord.actors.partition.core..",
         "akkord.actors.group.core..",
         "akkord.actors.schema.core..",
         "akkord.actors.share.core..",
+        "akkord.actors.queue.core..",
+        "akkord.protocol.queue.consumer..",
+        "akkord.protocol.offsets..",
         "akkord.actors.transaction.core..",
         "akkord.actors.balance..",
         "akkord.actors.controller",
         "akkord.persistence.log.producers..",
         "akkord.persistence.log.compaction..",
         "akkord.persistence.log.scrub..",
+        "akkord.persistence.tier.core..",
         "akkord.protocol.domain..",
         "akkord.protocol.producer..",
+        "akkord.protocol.services.queue.temporary.core..",
         "akkord.protocol.metadata.."
     };
 
@@ -126,6 +134,18 @@ class LayeringTest {
                 .check(OURS);
     }
 
+    /** A node never loads DuckDB: only the engine's process does. */
+    @Test
+    void onlyTheEngineUsesDuckDbAndNothingUsesTheEngine() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("akkord.protocol.engine..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.duckdb..", "akkord.protocol.engine..")
+                .check(OURS);
+    }
+
     @Test
     void theDoorsReachTheInsideThroughTheProtocolOnly() {
         classes()
@@ -184,6 +204,8 @@ class LayeringTest {
                         .and(JavaClass.Predicates.resideOutsideOfPackages(
                                 "..services.node",
                                 "..services.client",
+                                "..services.fanout..",
+                                "..services.queue",
                                 "..services.access",
                                 "..services.rights",
                                 "..services.common")))

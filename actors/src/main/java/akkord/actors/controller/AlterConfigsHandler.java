@@ -8,6 +8,7 @@ import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
 import akkord.protocol.config.GroupConfigSchema;
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
@@ -67,6 +68,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
      */
     private static Optional<Feature> featureOf(String setting) {
         if (BrokerBalanceKeys.has(setting)) return Optional.of(Feature.BALANCE);
+        if (setting.startsWith("remote.log.")) return Optional.of(Feature.TIERED_STORAGE);
         if (setting.startsWith("group.streams.")) return Optional.of(Feature.STREAMS_GROUPS);
         if (setting.startsWith("replica.alter.log.dirs.")) return Optional.of(Feature.FOLDER_THROTTLE);
         return Optional.empty();
@@ -117,6 +119,11 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (SchemaValidation.isNamedIn(settings))
                 refuseIfInvalid(Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()));
             refuseIfInvalid(TopicConfigSchema.validate(settings));
+            QueueTopics.check(state, name, topic.partitions().size(), settings);
+            RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());
+            refuseIfInvalid(TieredTopics.validate(topic.config(), settings, rules.settings()));
+            if (TieredTopics.isEnabled(settings))
+                refuseIfInvalid(Feature.TIERED_STORAGE.refusalAt(state.featureLevel()));
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
         }
@@ -156,6 +163,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> present = state.groupConfig().getOrDefault(group, Map.of());
             Map<String, String> settings = groupEdit.apply(present, change);
             refuseIfInvalid(GroupConfigSchema.validate(settings, rules.settings()));
+            if (settings.keySet().stream().anyMatch(name -> name.startsWith("akkord.share.")))
+                refuseIfInvalid(Feature.SHARE_DELAYS.refusalAt(state.featureLevel()));
             if (settings.equals(present)) return;
             int max = rules.limits().groupsWithSettingsMax();
             if (present.isEmpty() && state.groupConfig().size() + newGroups++ >= max)

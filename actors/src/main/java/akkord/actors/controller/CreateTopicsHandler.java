@@ -4,6 +4,7 @@ import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
@@ -19,14 +20,19 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Creates topics: names, counts, replicas and settings as Kafka checks them. */
 final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicResults> {
 
-    /** Kafka's own topics; Akkord keeps what they hold in its journal. */
-    private static final Set<String> RESERVED =
-            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata");
+    /** Kafka's own topics, whose contents Akkord keeps in its journal, and Akkord's own. */
+    private static final Set<String> RESERVED = Set.of(
+            "__consumer_offsets",
+            "__transaction_state",
+            "__share_group_state",
+            "__cluster_metadata",
+            TopicName.LIVE_QUERIES);
 
     private final ControllerRules rules;
 
@@ -77,10 +83,17 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                     throw new RefusedException(refusal);
                 });
             checkName(topic);
-            TopicConfigSchema.validate(topic.config()).ifPresent(refusal -> {
-                throw new RefusedException(refusal);
-            });
+            TopicConfigSchema.validate(topic.config())
+                    .or(() -> TieredTopics.validate(Map.of(), topic.config(), rules.settings()))
+                    .or(() -> TieredTopics.isEnabled(topic.config())
+                            ? Feature.TIERED_STORAGE.refusalAt(state.featureLevel())
+                            : Optional.empty())
+                    .ifPresent(refusal -> {
+                        throw new RefusedException(refusal);
+                    });
+            RoutingChecks.check(topic.config(), partitionCount(topic), state.featureLevel());
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);
+            QueueTopics.check(state, topic.name(), replicas.size(), topic.config());
             Set<Integer> live = state.liveNodes();
             List<PartitionImage> partitions = replicas.stream()
                     .map(nodes -> Leadership.first(nodes, live)
@@ -112,8 +125,13 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                                 + ": names must differ in more than '.' and '_'");
         }
 
+        private int partitionCount(NewTopic topic) {
+            if (!topic.assignment().isEmpty()) return topic.assignment().size();
+            return topic.partitions() == -1 ? rules.settings().numPartitions() : topic.partitions();
+        }
+
         private List<List<Integer>> place(NewTopic topic) {
-            int partitions = topic.partitions() == -1 ? rules.settings().numPartitions() : topic.partitions();
+            int partitions = partitionCount(topic);
             int replicas = topic.replicationFactor() == -1
                     ? rules.settings().defaultReplicationFactor()
                     : topic.replicationFactor();

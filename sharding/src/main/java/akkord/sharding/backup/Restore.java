@@ -15,6 +15,7 @@ import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.queue.QueueConfig;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BackupMethods;
 import akkord.sharding.client.Methods;
@@ -133,7 +134,8 @@ public final class Restore {
             }
             fill(listener);
             for (BackupGroup group : contents.getGroupsList()) restore(group);
-            for (BackupTopic topic : contents.getTopicsList()) configure(topic);
+            for (BackupTopic topic : contents.getTopicsList()) if (!BackedUpQueues.isQueue(topic)) configure(topic);
+            for (BackupTopic queue : BackedUpQueues.inStartOrder(contents.getTopicsList())) configure(queue);
         } catch (IOException | ServerRefusedException failed) {
             if (created.isEmpty()) throw failed;
             // the topics are not deleted here, because a producer may have written to them
@@ -168,6 +170,8 @@ public final class Restore {
     private static CreateTopicRequest whileFilled(BackupTopic topic) {
         CreateTopicRequest.Builder creation = creation(topic).putAllConfig(WHILE_FILLED);
         SchemaValidation.SETTINGS.forEach(creation::removeConfig);
+        // a queue is filled as a plain topic, so that its messages keep their timestamps
+        creation.removeConfig(QueueConfig.KEY);
         return creation.build();
     }
 
@@ -229,7 +233,7 @@ public final class Restore {
         Retries.of(() -> node.call(Methods.ALTER_CONFIG, own));
     }
 
-    private static String named(Collection<String> topics) {
+    static String named(Collection<String> topics) {
         String some = topics.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
         return topics.size() > NAMED_MAX ? some + " and " + (topics.size() - NAMED_MAX) + " more" : some;
     }

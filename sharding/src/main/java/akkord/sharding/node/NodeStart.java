@@ -13,8 +13,10 @@ import akkord.actors.partition.storage.SegmentLogs;
 import akkord.persistence.folders.NodeLogs;
 import akkord.persistence.journal.JournalUnavailableException;
 import akkord.persistence.log.KeyFilters;
+import akkord.persistence.store.ObjectStore;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
+import akkord.protocol.config.TopicName;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.memory.MemoryMetrics;
@@ -24,6 +26,7 @@ import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authorization.AclAuthorizer;
@@ -39,6 +42,7 @@ import akkord.sharding.balance.BalancerHost;
 import akkord.sharding.data.DataFolders;
 import akkord.sharding.data.RememberedNodes;
 import akkord.sharding.event.ClusterLog;
+import akkord.sharding.live.LiveQuerySharding;
 import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.metadata.ServingCheck;
@@ -159,7 +163,8 @@ final class NodeStart {
             Addresses addresses,
             ImageCache cache,
             NodeSecurity security,
-            KafkaListeners listeners) {}
+            KafkaListeners listeners,
+            @Nullable ObjectStore store) {}
 
     /** The node's actors and logs, connected to each other. {@code joined} and {@code journal} may still be in progress. */
     private record Planes(
@@ -171,10 +176,12 @@ final class NodeStart {
             CompletionStage<Boolean> joined,
             CompletionStage<?> journal,
             PartitionPlane partitions,
+            TierPlane tiers,
             CatchUp catchUp,
             FeaturePlane features,
             ControlPlane control,
             GroupPlane groups,
+            QueuePlane queues,
             RegistryLink schemas,
             TransactionPlane transactions) {}
 
@@ -193,6 +200,8 @@ final class NodeStart {
         portsOpen.set(true);
         for (Door.Open door : open) planes.membership().whenAddressIsLeft(door::disconnect);
         startMetrics(checked, planes, doors.services().join(), open);
+        startLiveQueriesWhenCreated(
+                checked.cache(), planes.actors(), doors.services().join());
         return new Node(settings, checked.addresses(), checked.data(), planes.actors());
     }
 
@@ -213,7 +222,17 @@ final class NodeStart {
                 PortSecurity.read(broker, effective, plan.others().isEmpty(), cache, clock);
         KafkaListeners listeners = KafkaListeners.check(settings, addresses, broker, security);
         PortSecurity.warning(security, listeners, addresses).ifPresent(LOG::warn);
-        return new Checked(firstUser, data, remembered, plan, ofThisProcess, addresses, cache, security, listeners);
+        return new Checked(
+                firstUser,
+                data,
+                remembered,
+                plan,
+                ofThisProcess,
+                addresses,
+                cache,
+                security,
+                listeners,
+                TierPlane.checkedStore(effective, BESIDE));
     }
 
     private ActorSystem<?> startActorSystem(Checked checked) {
@@ -244,23 +263,32 @@ final class NodeStart {
                 checked.security().interBroker());
         AtomicReference<TransactionAccess> coordinators = new AtomicReference<>(TransactionAccess.NONE);
         NodeLogs logs = steps.await("opening the log", openingLogs);
-        PartitionPlane partitions =
-                partitions(actors, logs, events, cache, replicas.replication(), checked.notes(), coordinators::get);
+        TierPlane tiers = new TierPlane(
+                actors,
+                effective,
+                checked.store(),
+                new TierPlane.Inside(settings.nodeId(), checked.data().path(), live, cache, logs, events, clock));
+        PartitionPlane partitions = partitions(
+                actors, logs, events, cache, replicas.replication(), checked.notes(), coordinators::get, tiers);
         NodeImage process =
                 self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
         CatchUp catchUp = new CatchUp(settings.nodeId());
+        QueuePlane queues = new QueuePlane(actors, effective, cache);
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
             // An image that does not list this process yet holds decisions about the node's previous process.
             if (ControlPlane.isShown(image, process)) {
                 partitions.imageChanged(image);
                 catchUp.imageChanged(image);
+                queues.imageChanged(image);
             }
+            tiers.imageChanged(image);
             replicas.imageChanged();
             membership.imageChanged(image);
         });
         replicas.connect(control.link());
+        tiers.connect(control.link());
         membership.whenAddressIsLeft(replicas::disconnect);
         cache.useServingCheck(ServingCheck.start(actors, settings.nodeId(), cache, partitions.local()));
         NodeStop.at(actors, Step.STOP_CONTROLLER, "controller", control::stop);
@@ -284,10 +312,12 @@ final class NodeStart {
                 joined,
                 journal,
                 partitions,
+                tiers,
                 catchUp,
                 features,
                 control,
                 groups,
+                queues,
                 new RegistryLink(
                         actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
                 transactions);
@@ -309,6 +339,8 @@ final class NodeStart {
         rows.addAll(moreDoors);
         Doors doors = new Doors(planes.actors(), context, rows, BESIDE);
         planes.groups().deadLetters(doors.services().thenApply(NodeServices::deadLetters));
+        planes.groups().delayedRecords(doors.services().thenApply(NodeServices::delayedRecords));
+        planes.queues().connect(planes.control().link(), doors.services());
         return doors;
     }
 
@@ -333,6 +365,7 @@ final class NodeStart {
                 control.link(),
                 planes.groups().access(),
                 planes.groups().shares(),
+                planes.queues().access(),
                 planes.transactions().access(),
                 planes.events(),
                 live,
@@ -373,9 +406,18 @@ final class NodeStart {
     /** Does not wait for the doors: opening the logs may take long, and other nodes may need this one to locate groups. */
     private static void startCoordinators(
             Checked checked, Planes planes, MetadataImage image, BooleanSupplier portsOpen) {
+        planes.tiers().registered(image);
         planes.groups().startSoon(portsOpen);
         planes.features().registered(checked.data(), image);
         planes.features().once(Feature.TRANSACTIONS, () -> planes.transactions().startSoon(portsOpen));
+    }
+
+    private static void startLiveQueriesWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeServices services) {
+        cache.once(
+                image -> image.topic(TopicName.LIVE_QUERIES)
+                        .filter(TopicImage::internal)
+                        .isPresent(),
+                () -> BESIDE.execute(() -> LiveQuerySharding.start(actors, services.liveQueries())));
     }
 
     private void openPartitions(Checked checked, Planes planes, MetadataImage image) {
@@ -392,6 +434,7 @@ final class NodeStart {
         for (Door.Open door : doors) reporters.addAll(door.metrics());
         reporters.add(planes.events().metrics());
         reporters.add(planes.schemas());
+        reporters.add(planes.tiers());
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));
         reporters.add(new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, checked.cache()));
@@ -406,7 +449,8 @@ final class NodeStart {
             ImageCache cache,
             Replication replication,
             ProcessNotes ofThisProcess,
-            Supplier<TransactionAccess> coordinators) {
+            Supplier<TransactionAccess> coordinators,
+            TierPlane tiers) {
         PartitionContext context = new PartitionContext(
                 settings.nodeId(),
                 new SegmentLogs(logs),
@@ -417,7 +461,8 @@ final class NodeStart {
                 clock,
                 replication,
                 ofThisProcess,
-                coordinators);
+                coordinators,
+                tiers);
         FolderPlane.watch(logs, context.settings().reopenInterval(), settings.nodeId(), events, ofThisProcess);
         PartitionPlane partitions = PartitionPlane.start(actors, settings, context, cache);
         KeyFilters filters = KeyFilters.start(logs::openLogs, effective);

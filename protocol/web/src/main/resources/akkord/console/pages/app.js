@@ -10,9 +10,13 @@ import { Cluster } from './cluster.js';
 import { Group } from './group.js';
 import { Groups } from './groups.js';
 import { Jump } from './jump.js';
+import { Mqtt } from './mqtt.js';
 import { NodePage } from './node.js';
+import { Queue } from './queue.js';
+import { Queues } from './queues.js';
 import { Security } from './security.js';
 import { SignIn } from './sign-in.js';
+import { Sql } from './sql.js';
 import { Story } from './story.js';
 import { Subject } from './subject.js';
 import { Subjects } from './subjects.js';
@@ -25,11 +29,14 @@ const SECTIONS = [
   { id: 'cluster', title: 'Cluster', All: Cluster, One: NodePage, titleOf: (id) => `Node ${id}` },
   { id: 'topics', title: 'Topics', All: Topics, One: Topic },
   { id: 'groups', title: 'Groups', All: Groups, One: Group },
+  { id: 'queues', title: 'Queues', All: Queues, One: Queue },
   { id: 'schemas', title: 'Schemas', All: Subjects, One: Subject },
   { id: 'story', title: 'Story', All: Story },
+  { id: 'sql', title: 'SQL', All: Sql },
   { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
   { id: 'balance', title: 'Balance', All: Balance },
   { id: 'security', title: 'Security', All: Security, One: Security, titleOf: () => 'Security' },
+  { id: 'mqtt', title: 'MQTT', All: Mqtt },
 ];
 
 const jump = () => open(html`<${Jump} />`);

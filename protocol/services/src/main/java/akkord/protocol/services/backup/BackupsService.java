@@ -1,11 +1,15 @@
 package akkord.protocol.services.backup;
 
 import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import akkord.protocol.backup.BackupHolds;
+import akkord.protocol.backup.StoredTopics;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
 import akkord.protocol.controller.ControllerCommand.ConfigOp;
 import akkord.protocol.controller.ControllerCommand.TopicResults;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.group.GroupName;
@@ -13,21 +17,30 @@ import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupGroup;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.Backups;
+import akkord.protocol.grpc.v1.CutStoredTopicsRequest;
 import akkord.protocol.grpc.v1.DescribeContentsRequest;
 import akkord.protocol.grpc.v1.HoldRequest;
 import akkord.protocol.grpc.v1.HoldResponse;
 import akkord.protocol.grpc.v1.ListLogEndsRequest;
 import akkord.protocol.grpc.v1.ListLogEndsResponse;
+import akkord.protocol.grpc.v1.ListStoredTopicsRequest;
+import akkord.protocol.grpc.v1.ListStoredTopicsResponse;
 import akkord.protocol.grpc.v1.ListUnfinishedRequest;
 import akkord.protocol.grpc.v1.ListUnfinishedResponse;
 import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import akkord.protocol.grpc.v1.RestoreStoredPartitionRequest;
+import akkord.protocol.grpc.v1.RestoredPartition;
+import akkord.protocol.grpc.v1.StoredCut;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.transaction.TransactionListing;
 import akkord.protocol.transaction.TransactionPhase;
 import java.util.List;
@@ -46,12 +59,14 @@ public final class BackupsService implements Backups {
     private static final Pattern NOT_COPIED = Pattern.compile(
             "listener|ssl\\.|sasl\\.|password|replication\\.throttled|drained\\.nodes|balance\\.paused");
 
+    private final ActorSystem<?> system;
     private final BackupContext context;
     private final BackupHolds holds;
     private final LedLogs logs;
     private final GroupPositions groups;
 
     public BackupsService(ActorSystem<?> system, BackupContext context) {
+        this.system = system;
         this.context = context;
         this.holds = BackupHolds.of(system);
         this.logs = new LedLogs(system, context);
@@ -89,17 +104,32 @@ public final class BackupsService implements Backups {
     @Override
     public CompletionStage<BackupContents> describeContents(DescribeContentsRequest in) {
         MetadataImage image = context.metadata().image();
-        return groups.read(image).thenApply(positions -> BackupContents.newBuilder()
+        return groups.read(image).thenCombine(topics(image), (positions, topics) -> BackupContents.newBuilder()
                 .setClusterId(image.clusterId())
                 .setTakenMs(System.currentTimeMillis())
                 .putAllConfig(copied(image.nodeConfig().getOrDefault(ALL_NODES, Map.of())))
-                .addAllTopics(new TreeMap<>(image.topics())
-                        .values().stream()
-                                .filter(topic -> !topic.internal())
-                                .map(this::topic)
-                                .toList())
+                .addAllTopics(topics)
                 .addAllGroups(positions)
                 .build());
+    }
+
+    private CompletionStage<List<BackupTopic>> topics(MetadataImage image) {
+        return Source.from(new TreeMap<>(image.topics()).values())
+                .filter(topic -> !topic.internal())
+                .mapAsync(system.settings().config().getInt("akkord.backup.groups-at-a-time-max"), this::withQueue)
+                .runWith(Sink.seq(), system);
+    }
+
+    private CompletionStage<BackupTopic> withQueue(TopicImage topic) {
+        if (!topic.config().containsKey(QueueConfig.KEY)) return CompletableFuture.completedFuture(topic(topic));
+        return UnsettledMessages.of(context.queues(), topic.id())
+                .thenApply(queue -> topic(topic).toBuilder().setQueue(queue).build())
+                .exceptionally(failure -> {
+                    Refusal why = GrpcStatuses.refusal(failure);
+                    // the caller retries an unavailable keeper, and then no longer finds a deleted queue
+                    throw new RefusedException(
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE, "queue " + topic.name() + ": " + why.message());
+                });
     }
 
     private BackupTopic topic(TopicImage topic) {
@@ -145,6 +175,53 @@ public final class BackupsService implements Backups {
     @Override
     public CompletionStage<RestoreResponse> restoreSettings(RestoreSettingsRequest in) {
         return alter(new ConfigChange(null, ALL_NODES, false, set(in.getConfigMap())));
+    }
+
+    private StoredTopics stored() {
+        Feature.TIERED_STORAGE
+                .refusalAt(context.metadata().image().featureLevel())
+                .ifPresent(why -> {
+                    throw new RefusedException(why);
+                });
+        return StoredTopics.OfNode.get(system);
+    }
+
+    @Override
+    public CompletionStage<ListStoredTopicsResponse> listStoredTopics(ListStoredTopicsRequest in) {
+        return stored().list(in.getClusterId()).thenApply(topics -> {
+            ListStoredTopicsResponse.Builder response = ListStoredTopicsResponse.newBuilder();
+            for (StoredTopics.Topic topic : topics)
+                response.addTopicsBuilder()
+                        .setClusterId(topic.clusterId())
+                        .setFolder(topic.folder())
+                        .setName(topic.name())
+                        .setPartitions(topic.partitions())
+                        .setReplicationFactor(topic.replicationFactor())
+                        .putAllConfig(copied(topic.config()))
+                        .setCompleteUntilMs(topic.completeUntilMillis());
+            return response.build();
+        });
+    }
+
+    @Override
+    public CompletionStage<StoredCut> cutStoredTopics(CutStoredTopicsRequest in) {
+        return stored().cut(in.getFoldersList()).thenApply(cut -> StoredCut.newBuilder()
+                .setUntilMs(cut.untilMillis())
+                .putAllLastWhole(cut.lastWhole())
+                .build());
+    }
+
+    @Override
+    public CompletionStage<RestoredPartition> restoreStoredPartition(RestoreStoredPartitionRequest in) {
+        StoredTopics.Cut cut =
+                new StoredTopics.Cut(in.getCut().getUntilMs(), in.getCut().getLastWholeMap());
+        return stored().restore(in.getFolder(), in.getTopic(), in.getPartition(), cut)
+                .thenApply(restored -> RestoredPartition.newBuilder()
+                        .setStartOffset(restored.startOffset())
+                        .setEndOffset(restored.endOffset())
+                        .setBytes(restored.bytes())
+                        .setAbortedTransactions(restored.abortedTransactions())
+                        .build());
     }
 
     private static List<ConfigOp> set(Map<String, String> config) {

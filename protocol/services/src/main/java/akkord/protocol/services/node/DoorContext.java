@@ -12,6 +12,7 @@ import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.partition.BatchValidator;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
+import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.services.access.DoorSecurity;
 import akkord.protocol.services.access.PeerPorts;
@@ -38,6 +39,7 @@ public record DoorContext(
         ControllerAccess controller,
         GroupAccess groups,
         ShareAccess shares,
+        KeeperAccess queues,
         TransactionAccess transactions,
         ClusterEvents events,
         LiveSettings settings,
@@ -48,7 +50,7 @@ public record DoorContext(
         DoorSecurity security,
         Supplier<Set<Integer>> journalVoters) {
 
-    /** For a node without a balancer, schemas, TLS, credentials, ACLs and quotas. */
+    /** For a node without queues, a balancer, schemas, TLS, credentials, ACLs and quotas. */
     public DoorContext(
             int nodeId,
             LocalPartitions partitions,
@@ -68,6 +70,7 @@ public record DoorContext(
                 controller,
                 groups,
                 shares,
+                KeeperAccess.NONE,
                 transactions,
                 events,
                 settings,

@@ -10,6 +10,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.BatchesPart;
+import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.metadata.Feature;
@@ -29,6 +30,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.payload.PayloadContext;
 import akkord.protocol.services.payload.SchemaEnforcer;
 import akkord.protocol.services.topic.TopicCreation;
+import akkord.protocol.services.transaction.RetriedAppends;
 import akkord.protocol.services.transaction.TransactionPosition;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.services.transaction.WritingCall;
@@ -42,6 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one request's records: sorted by partition, a message to each partition, one answer for all. */
@@ -65,6 +68,7 @@ public final class ProduceCall {
     private final TransactionsSettings transactions;
     private final MetadataCache metadata;
     private final ProducerIds ids;
+    private final Routers routers;
     private final Supplier<PayloadContext> payloads;
     private final KeylessTurns turns = new KeylessTurns();
     private final SharedProducer shared = new SharedProducer(this::producer);
@@ -74,6 +78,7 @@ public final class ProduceCall {
         this.creation = context.creation();
         this.configs = context.configs();
         this.led = context.leaders();
+        this.routers = new Routers(partition -> led.find(partition) != null);
         this.elsewhere = new RemoteProduce(
                 context.peers(), new LeaderWatch(context.metadata(), led, system.executionContext()), settings);
         this.answering = system.executionContext();
@@ -91,6 +96,24 @@ public final class ProduceCall {
         return start(request, begin(), this::appendSingle).thenCompose(answer -> answer);
     }
 
+    /** As {@link #produce}, but always numbered, so that the request is also retried if this node loses the leadership. */
+    public CompletionStage<ProduceResponse> produceNumbered(ProduceRequest request) {
+        return start(request, begin(), this::appendShared).thenCompose(answer -> answer);
+    }
+
+    CompletionStage<Long> newProducerId() {
+        return ids.next();
+    }
+
+    /** Writes a request of one batch under the caller's producer id and sequence number. */
+    CompletionStage<ProduceResponse> produce(ProduceRequest request, long producerId, int sequence) {
+        Appender sequenced = (to, batch, deadlineMillis, attempt) -> {
+            RecordBatch.setProducer(batch, batch.position(), producerId, (short) 0, sequence);
+            return new RetriedAppends(transactions.retryAfter()).append(to, deadlineMillis, attempt);
+        };
+        return start(request, begin(), sequenced).thenCompose(answer -> answer);
+    }
+
     /** How a call writes a request with acks=all outside of transactions. See {@link StreamProducer#append}. */
     private interface Appender {
         CompletableFuture<AppendResult> append(
@@ -106,7 +129,14 @@ public final class ProduceCall {
             ByteBuffer batches,
             long deadlineMillis,
             Supplier<CompletableFuture<AppendResult>> attempt) {
-        if (led.elsewhere(to) == null) return attempt.get();
+        return led.elsewhere(to) == null ? attempt.get() : appendShared(to, batches, deadlineMillis, attempt);
+    }
+
+    private CompletableFuture<AppendResult> appendShared(
+            TopicPartition to,
+            ByteBuffer batches,
+            long deadlineMillis,
+            Supplier<CompletableFuture<AppendResult>> attempt) {
         return shared.get()
                 .thenCompose(producer -> appender(producer).append(to, batches, deadlineMillis, attempt))
                 .toCompletableFuture();
@@ -209,9 +239,8 @@ public final class ProduceCall {
             TopicImage topic, ProduceRequest request, Acks acks, WritingCall call, Appender appender) {
         TransactionPosition position =
                 request.hasTransaction() ? call.positions().next(request.getTransaction()) : null;
-        int partitions = position == null ? topic.partitions().size() : position.partitions(topic);
-        int keyless = position == null ? nextKeyless(topic) : position.keyless(topic);
-        ProducePlan plan = ProducePlan.of(request, partitions, keyless, configs.of(topic), System.currentTimeMillis());
+        ToIntFunction<NewRecord> router = position == null ? routers.of(topic) : routers.of(topic, position);
+        ProducePlan plan = ProducePlan.of(request, router, configs.of(topic), System.currentTimeMillis());
         TransactionPosition behind = position == null ? null : position.number(topic, plan.batches());
         if (behind != null) call.positions().written(behind);
         long timeoutMillis = timeoutMillis(request.getTimeoutMs());
@@ -264,17 +293,6 @@ public final class ProduceCall {
         CompletableFuture<AppendResult> result = new CompletableFuture<>();
         local.actor().tell(new PartitionCommand.Append(BatchBytes.of(batches), acks, deadlineMillis, result::complete));
         return result;
-    }
-
-    /** The next partition in round-robin order, preferring those that this node leads. One request forms one batch. */
-    private int nextKeyless(TopicImage topic) {
-        int partitions = topic.partitions().size();
-        int turn = turns.next(topic.id(), partitions);
-        for (int i = 0; i < partitions; i++) {
-            int candidate = (turn + i) % partitions;
-            if (led.find(new TopicPartition(topic.name(), candidate)) != null) return candidate;
-        }
-        return turn;
     }
 
     /** The answer in a stream to a request that failed as a whole. */

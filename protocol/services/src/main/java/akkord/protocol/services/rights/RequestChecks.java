@@ -1,5 +1,7 @@
 package akkord.protocol.services.rights;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.AcknowledgedRange;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -7,9 +9,13 @@ import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Checks of rights that depend on a request's contents. Each throws a RefusedException. */
@@ -43,15 +49,30 @@ final class RequestChecks {
                 .forEach(topic -> rights.require(Operation.READ, Resource.topic(topic)));
     }
 
+    /** A statement takes a process, which a user who can read no topic must not start. */
+    static void sql(Rights rights, SqlRequest request) {
+        if (!rights.allowsAny(Operation.READ, ResourceType.TOPIC))
+            throw new RefusedException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    "not authorized: SQL needs an ACL that allows READ on a topic");
+    }
+
     static void createTopic(Rights rights, CreateTopicRequest request) {
         onTopicOrCluster(rights, Operation.CREATE, request.getName());
+        deadLetterQueue(rights, request.getConfigMap());
+    }
+
+    /** Nodes will write a queue's dead letters on behalf of the caller who defines it. */
+    static void deadLetterQueue(Rights rights, Map<String, String> topicConfig) {
+        QueueConfig.deadLetterTopic(topicConfig)
+                .ifPresent(topic -> rights.require(Operation.WRITE, Resource.topic(topic)));
     }
 
     static void deleteTopic(Rights rights, DeleteTopicRequest request) {
         onTopicOrCluster(rights, Operation.DELETE, request.getName());
     }
 
-    private static void onTopicOrCluster(Rights rights, Operation operation, String topic) {
+    static void onTopicOrCluster(Rights rights, Operation operation, String topic) {
         rights.require(
                 operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : Resource.topic(topic));
     }

@@ -22,10 +22,13 @@ import akkord.protocol.grpc.v1.AlterNodeConfigRequest;
 import akkord.protocol.grpc.v1.AlterQuotaRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.Balance;
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.Cluster;
+import akkord.protocol.grpc.v1.CreateQueueRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DecodeRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DeleteQueueRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
@@ -33,6 +36,7 @@ import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeNodeConfigRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.DrainNodeRequest;
@@ -43,9 +47,14 @@ import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
 import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.Groups;
+import akkord.protocol.grpc.v1.KickMqttClientRequest;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
+import akkord.protocol.grpc.v1.ListMqttClientsRequest;
+import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
+import akkord.protocol.grpc.v1.ListMqttRoutesRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.ListQueuesRequest;
 import akkord.protocol.grpc.v1.ListQuotasRequest;
 import akkord.protocol.grpc.v1.ListSchemaVersionsRequest;
 import akkord.protocol.grpc.v1.ListSubjectsRequest;
@@ -54,14 +63,18 @@ import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.MeasureGroupsRequest;
 import akkord.protocol.grpc.v1.MeasureNodesRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
 import akkord.protocol.grpc.v1.Monitor;
+import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.PauseBalanceRequest;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.RegisterSchemaRequest;
 import akkord.protocol.grpc.v1.RemoveAclsRequest;
 import akkord.protocol.grpc.v1.RemoveUserRequest;
@@ -71,6 +84,8 @@ import akkord.protocol.grpc.v1.ScrapeRequest;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.SetUserRequest;
+import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.Transactions;
@@ -138,10 +153,18 @@ public final class ConsoleRoutes {
                 streaming(Query.class, "Query", QueryRequest::getDefaultInstance, Query::query),
                 unary(Payloads.class, "Decode", DecodeRecordsRequest::getDefaultInstance, Payloads::decode),
                 unary(Payloads.class, "Encode", EncodePayloadsRequest::getDefaultInstance, Payloads::encode),
+                streaming(Sql.class, "Execute", SqlRequest::getDefaultInstance, Sql::execute),
                 unary(Groups.class, "List", ListGroupsRequest::getDefaultInstance, Groups::list),
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),
                 unary(Groups.class, "Delete", DeleteGroupRequest::getDefaultInstance, Groups::delete),
+                unary(QueueAdmin.class, "Create", CreateQueueRequest::getDefaultInstance, QueueAdmin::create),
+                unary(QueueAdmin.class, "List", ListQueuesRequest::getDefaultInstance, QueueAdmin::list),
+                unary(QueueAdmin.class, "Measure", MeasureQueuesRequest::getDefaultInstance, QueueAdmin::measure),
+                unary(QueueAdmin.class, "Describe", DescribeQueueRequest::getDefaultInstance, QueueAdmin::describe),
+                unary(QueueAdmin.class, "Browse", BrowseQueueRequest::getDefaultInstance, QueueAdmin::browse),
+                unary(QueueAdmin.class, "Purge", PurgeQueueRequest::getDefaultInstance, QueueAdmin::purge),
+                unary(QueueAdmin.class, "Delete", DeleteQueueRequest::getDefaultInstance, QueueAdmin::delete),
                 streaming(
                         Schemas.class, "ListSubjects", ListSubjectsRequest::getDefaultInstance, Schemas::listSubjects),
                 streaming(
@@ -181,6 +204,10 @@ public final class ConsoleRoutes {
                 unary(Balance.class, "Drain", DrainNodeRequest::getDefaultInstance, Balance::drain),
                 unary(Balance.class, "Undrain", UndrainNodeRequest::getDefaultInstance, Balance::undrain),
                 unary(Balance.class, "Unpin", UnpinTopicRequest::getDefaultInstance, Balance::unpin),
+                unary(Mqtt.class, "ListClients", ListMqttClientsRequest::getDefaultInstance, Mqtt::listClients),
+                unary(Mqtt.class, "KickClient", KickMqttClientRequest::getDefaultInstance, Mqtt::kickClient),
+                unary(Mqtt.class, "ListRoutes", ListMqttRoutesRequest::getDefaultInstance, Mqtt::listRoutes),
+                unary(Mqtt.class, "ListRetained", ListMqttRetainedRequest::getDefaultInstance, Mqtt::listRetained),
                 unary(Security.class, "ListUsers", ListUsersRequest::getDefaultInstance, Security::listUsers),
                 unary(Security.class, "SetUser", SetUserRequest::getDefaultInstance, Security::setUser),
                 unary(Security.class, "RemoveUser", RemoveUserRequest::getDefaultInstance, Security::removeUser),
