@@ -3,6 +3,7 @@ import json
 import sys
 
 from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, NewTopic
 from confluent_kafka.schema_registry import (
     Schema, SchemaReference, SchemaRegistryClient, SchemaRegistryError, header_schema_id_serializer)
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
@@ -140,6 +141,11 @@ def administration():
     refused(40403, 'deleted permanently', lambda: registry().get_schema(schema_id))
 
 
+# The node checks what the serializers write.
+admin = AdminClient({'bootstrap.servers': KAFKA})
+topics = [NewTopic(name, 1, 1, config={'akkord.value.schema.validation': 'content'}) for name in ('py-avro', 'py-json', 'py-proto')]
+for created in admin.create_topics(topics).values():
+    created.result()
 for check in (avro, json_schema, protobuf, administration):
     check()
 consumer.close()

@@ -7,6 +7,7 @@ import akkord.protocol.config.BrokerConfigSchema;
 import akkord.protocol.config.ConfigKey;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
 import akkord.protocol.controller.ControllerCommand.ConfigOp;
+import akkord.protocol.controller.ControllerCommand.NewTopic;
 import akkord.protocol.controller.ControllerCommand.RaiseFeatureLevel;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -76,6 +77,19 @@ class FeatureLevelTest {
         assertThat(cluster.alter("orders", rule).get(0).why().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         raise(FeatureLevel.NEWEST);
         assertThat(cluster.alter("orders", rule).get(0).why()).isNull();
+    }
+
+    @Test
+    void schemaValidationWaitsForTheUpgrade() {
+        givenARolledCluster();
+        cluster.create(Fixtures.topic("orders"));
+        ConfigOp byId = Fixtures.set("confluent.value.schema.validation", "true");
+        NewTopic checked = new NewTopic("checked", -1, -1, List.of(), Map.of(byId.name(), "true"), false);
+        assertThat(cluster.alter("orders", byId).get(0).why().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(cluster.create(checked).get(0).why().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        raise(FeatureLevel.NEWEST);
+        assertThat(cluster.alter("orders", byId).get(0).why()).isNull();
+        assertThat(cluster.create(checked).get(0).why()).isNull();
     }
 
     private static Stream<ConfigKey> changeable() {

@@ -112,8 +112,8 @@ class AvroSchemaTest {
         ParsedSchema list = avro(record("{'name':'next','type':['null','R']}"));
         assertRefused(() -> list.payloadType().check(hex("02".repeat(100_000) + "00")), "max-payload-depth");
         ParsedSchema wide =
-                avro("{'type':'array','items':" + record("{'name':'" + "n".repeat(999) + "','type':'null'}") + "}");
-        assertRefused(() -> decode(wide, hex("80 80 02 00"), JsonStyle.PLAIN), "max-decoded-size");
+                avro("{'type':'array','items':" + record("{'name':'" + "n".repeat(499) + "','type':'null'}") + "}");
+        assertRefused(() -> decode(wide, hex("80 80 04 00"), JsonStyle.PLAIN), "max-decoded-size");
     }
 
     @Test
