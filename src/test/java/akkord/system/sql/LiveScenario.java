@@ -76,7 +76,10 @@ public final class LiveScenario {
     /** Returns when each query has read all clicks, and has committed that. */
     public void awaitNoLag(RunningNode node) {
         Eventually.holds("no live query lags", WITHIN, () -> {
-            List<String> status = sql(node, "SHOW LIVE QUERIES");
+            List<String> status = node.run("sql", "SHOW LIVE QUERIES", "--output=json")
+                    .out()
+                    .lines()
+                    .toList();
             if (status.stream()
                             .filter(line -> line.matches(".*\"running\".*\"clicks\".*\"lag\":0,.*"))
                             .count()
@@ -95,7 +98,7 @@ public final class LiveScenario {
             Eventually.holds(name + " has written its last window", WITHIN, () -> {
                 var count = node.run("sql", written, "--output=json");
                 if (count.out().lines().count() >= atRest.size()) return true;
-                throw new IllegalStateException(count + " " + atRest.size() + sql(node, "SHOW LIVE QUERIES"));
+                throw new IllegalStateException(count + " " + atRest.size() + node.run("sql", "SHOW LIVE QUERIES"));
             });
             assertThat(atRest).as(name).hasSizeGreaterThan(5);
             assertThat(sql(node, written).stream().map(line -> line.substring("{\"v\":".length(), line.length() - 1)))

@@ -132,6 +132,25 @@ class TopicTablesTest {
     }
 
     @Test
+    void windowsIncludeTheirStartAndHideFieldsOfTheirNames() throws Exception {
+        node.topic(
+                "steps",
+                "{'window_end':0,'k':'a'}",
+                "{'window_end':2000,'k':'b'}",
+                "{'window_end':2999,'k':'a'}",
+                "{'window_end':5999,'k':'a'}");
+        String count =
+                "SELECT extract(epoch FROM window_start), extract(epoch FROM window_end), count(*) FROM %s GROUP BY 1, 2 ORDER BY 1, 2";
+
+        assertThat(Rows.of(sql, count.formatted("tumble(steps, window_end, interval '2 seconds')")))
+                .containsExactly("0|2|1", "2|4|2", "4|6|1");
+        assertThat(Rows.of(sql, count.formatted("hop(steps, window_end, interval '2 seconds', interval '4 seconds')")))
+                .containsExactly("-2|2|1", "0|4|3", "2|6|3", "4|8|1");
+        assertThat(Rows.of(sql, count.formatted("session(steps, window_end, interval '3 seconds', k)")))
+                .containsExactly("0|5.999|2", "2|5|1", "5.999|8.999|1");
+    }
+
+    @Test
     void onlyCommittedRecordsAreRead() throws Exception {
         node.topic("ledger", "{'n':1}");
         try (TransactionalProducer producer = node.client.transactionalProducer("sql-ledger")) {

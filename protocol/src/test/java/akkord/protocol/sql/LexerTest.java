@@ -20,7 +20,8 @@ class LexerTest {
 
     @Test
     void operatorsNumbersAndEscapesAreReadAsInPostgres() {
-        assertThat(Lexer.tokens("a->>-1::x<=-.5e-3*$12 E'\\x41\\n\\101\\u00e9'").stream().map(Token::text))
+        assertThat(Lexer.tokens("a->>-1::x<=-.5e-3*$12 E'\\x41\\n\\101\\u00e9'").stream()
+                        .map(Token::text))
                 .containsExactly("a", "->>", "-", "1", "::", "x", "<=", "-", ".5e-3", "*", "12", "A\nAé");
     }
 
@@ -31,7 +32,8 @@ class LexerTest {
         String letters = "'\"$eE\\/*-1.xu \n:é";
         for (int run = 0; run < 20_000; run++) {
             StringBuilder sql = new StringBuilder();
-            for (int left = random.nextInt(12); left > 0; left--) sql.append(letters.charAt(random.nextInt(letters.length())));
+            for (int left = random.nextInt(12); left > 0; left--)
+                sql.append(letters.charAt(random.nextInt(letters.length())));
             int end = 0;
             for (Token token : Lexer.tokens(sql.toString())) {
                 if (token.start() < end || token.end() <= token.start() || token.end() > sql.length())

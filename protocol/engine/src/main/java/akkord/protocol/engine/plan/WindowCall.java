@@ -94,8 +94,14 @@ public record WindowCall(String time, long slide, long size, List<String> keys) 
                 : "TRY_CAST(floor(CAST(" + time + " AS DECIMAL(38,6)) * 1000) AS BIGINT)";
         if (type.equals("BIGINT")) micros = "TRY_CAST(CAST(" + time + " AS HUGEINT) * 1000 AS BIGINT)";
         else if (type.equals("DOUBLE")) micros = "TRY_CAST(floor(" + time + " * 1000) AS BIGINT)";
-        return "SELECT * REPLACE (CASE WHEN " + TIME + " BETWEEN 0 AND " + TIME_MAX + " THEN " + TIME + " END AS "
-                + TIME + ")" + " FROM (SELECT *, " + micros + " AS " + TIME + from + ")";
+        // The results of a live query have such fields, and may be the input of the next.
+        List<String> hidden = duck.describe("SELECT *" + from).stream()
+                .map(DuckSession.Column::name)
+                .filter(name -> name.matches("(?i)window_(start|end)"))
+                .toList();
+        return "SELECT *" + (hidden.isEmpty() ? "" : " EXCLUDE (" + String.join(", ", hidden) + ")")
+                + " REPLACE (CASE WHEN " + TIME + " BETWEEN 0 AND " + TIME_MAX + " THEN " + TIME + " END AS " + TIME
+                + ")" + " FROM (SELECT *, " + micros + " AS " + TIME + from + ")";
     }
 
     /**

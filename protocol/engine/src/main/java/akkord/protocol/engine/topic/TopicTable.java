@@ -17,11 +17,15 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys) 
 
     private static final List<RecordColumn> RECORD = List.of(RecordColumn.values());
 
+    /** No name, and the columns that the SQL of windows adds. */
+    private static final Set<String> RESERVED =
+            Set.of("", "__time", "__start", "__end", "__step", "__begins", "__session");
+
     /** @param column differs from the name if another column has that name in any case, since DuckDB ignores case */
     public record Field(String name, String column, FieldType type) {}
 
     static TopicTable of(String topic, List<FieldSummary> summaries, boolean decodesKeys) {
-        Set<String> taken = new HashSet<>(Set.of(""));
+        Set<String> taken = new HashSet<>(RESERVED);
         for (RecordColumn column : RECORD) taken.add(column.columnName());
         List<Field> fields = new ArrayList<>();
         for (FieldSummary summary : summaries) {

@@ -11,6 +11,7 @@ import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.NearestName;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The topics as one statement sees them: those that its user may read, each as it was when the statement first named it. */
 public final class Topics {
+
+    private static final Duration LEADER_WITHIN = Duration.ofSeconds(30);
+    private static final int RETRY_MILLIS = 200;
 
     private final SessionLink link;
     private final EngineSetup setup;
@@ -91,9 +95,21 @@ public final class Topics {
     }
 
     private TopicSnapshot exactly(String name) {
-        return snapshots.computeIfAbsent(name, absent -> {
-            TopicState state = link.call(NodeCall.newBuilder().setDescribeTopic(name), TopicState.parser());
-            return new TopicSnapshot(link, setup, state, decoder, discovery, scans);
-        });
+        return snapshots.computeIfAbsent(
+                name, absent -> new TopicSnapshot(link, setup, describe(name), decoder, discovery, scans));
+    }
+
+    /** Waits out a change of leader. */
+    private TopicState describe(String name) {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return link.call(NodeCall.newBuilder().setDescribeTopic(name), TopicState.parser());
+            } catch (SqlFailure failure) {
+                if (failure.state() != SqlState.SYSTEM_ERROR || System.nanoTime() - start > LEADER_WITHIN.toNanos())
+                    throw failure;
+                link.pause(RETRY_MILLIS);
+            }
+        }
     }
 }

@@ -28,7 +28,8 @@ class WatermarkTest {
         watermark.observe(0, 500, NOW);
         watermark.observe(1, 900, NOW);
 
-        assertThat(watermark.at(NOW + 10 * IDLE, 2, partition -> partition == 1)).isEqualTo(500 - LATENESS);
+        assertThat(watermark.at(NOW + 10 * IDLE, 2, partition -> partition == 1))
+                .isEqualTo(500 - LATENESS);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package akkord.protocol.services.sql.live;
 
+import akka.pattern.Patterns;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.engine.LiveDefinition;
@@ -59,6 +60,7 @@ final class LiveStore {
     private static final int TRANSACTION_MILLIS = 60_000;
 
     private static final int REPLICAS = 3;
+    private static final int LEADER_ATTEMPTS = 150;
     private static final int POLL_MILLIS = 200;
 
     private final LiveContext context;
@@ -159,8 +161,14 @@ final class LiveStore {
         }
     }
 
+    /** Waits out a change of leader. */
     private TopicCalls.Bounds bounds(TopicPartition partition) throws InterruptedException {
-        return Objects.requireNonNull(await(new TopicCalls(context.own()).allBounds(List.of(partition)))
+        TopicCalls topics = new TopicCalls(context.own());
+        return Objects.requireNonNull(await(Patterns.retry(
+                        () -> topics.allBounds(List.of(partition)),
+                        LEADER_ATTEMPTS,
+                        Duration.ofMillis(POLL_MILLIS),
+                        context.system()))
                 .get(partition));
     }
 

@@ -31,6 +31,9 @@ public final class EngineStatement implements EngineProcess.Session {
     /** Lets a small result and its columns leave the process, which is then free, before the client reads. */
     private static final int RESPONSES_AHEAD = 3;
 
+    /** A live query gets so many times as long to stop, because killing its process interrupts the others in it. */
+    private static final int SHARED_PATIENCE = 10;
+
     /** The heap that a decoded value takes besides its text. */
     private static final int VALUE_BYTES = 80;
 
@@ -155,7 +158,8 @@ public final class EngineStatement implements EngineProcess.Session {
         calls.close();
         running.send(message().setCancel(true));
         timer.cancel();
-        timer = pool.schedule(pool.settings().cancelWithin(), this::killIfRunning);
+        timer = pool.schedule(
+                pool.settings().cancelWithin().multipliedBy(run.hasLive() ? SHARED_PATIENCE : 1), this::killIfRunning);
     }
 
     private synchronized void killIfRunning() {
