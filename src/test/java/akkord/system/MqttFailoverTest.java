@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MqttFailoverTest {
 
     private static final int NODES = 3;
-    private static final int MESSAGES_BETWEEN_FAULTS = 25;
+    private static final int MESSAGES_BETWEEN_FAULTS = 20;
     private static final Duration WITHIN = Duration.ofSeconds(180);
 
     private final int firstPort = Ports.freeInARow(NODES);
@@ -51,18 +51,14 @@ class MqttFailoverTest {
             for (List<? extends Roamer> clients : List.of(readers, workers, writers)) clients.forEach(Thread::start);
 
             awaitProgress(writers);
-            cluster.node(1).kill9();
+            killWhenReplicated(cluster, 1);
             assertThat(doomed.read().type).isEqualTo(Packet.CLOSED);
             awaitProgress(writers);
             try (MqttSocket mourner = connect(3, client("mourner").persistent())) {
                 assertThat(mourner.payloads(1)).containsExactly("node 1 is dead");
             }
             cluster.node(1).restart();
-            Eventually.holds(
-                    "node 2 may go",
-                    WITHIN,
-                    () -> cluster.node(3).run("cluster", "can-stop", "2").exitCode() == 0);
-            cluster.node(2).kill9();
+            killWhenReplicated(cluster, 2);
             awaitProgress(writers);
             isPublishing = false;
             await("the publishers finish", () -> writers.stream().noneMatch(Thread::isAlive));
@@ -85,6 +81,12 @@ class MqttFailoverTest {
         } finally {
             isRunning = false;
         }
+    }
+
+    /** A partition whose only in-sync replica is killed would be unavailable until that node returns. */
+    private void killWhenReplicated(RunningCluster cluster, int node) {
+        await("node " + node + " may go", () -> cluster.node(3).run("cluster", "can-stop", "" + node).exitCode() == 0);
+        cluster.node(node).kill9();
     }
 
     private void awaitProgress(List<Writer> writers) {

@@ -77,6 +77,11 @@ class MqttTest {
                 "-Dakkord.mqtt.retained-size-max=3MiB",
                 "-Dakkord.shared-reader.inbox-size-max=64KiB");
         admin = new AkkordClient(ServerAddress.parse(node.server()), WITHIN);
+        Eventually.holds("the topics are created", WITHIN, () -> {
+            try (MqttSocket first = MqttSocket.open(PORT)) {
+                return first.tryConnect(client("")).code() == 0;
+            }
+        });
     }
 
     @AfterAll

@@ -23,7 +23,7 @@ const kick = ({ clientId, connected }) => open(html`
   <//>`);
 
 function Subscriptions({ client: { subscriptions, subscriptionCount } }) {
-  const lines = (some) => some.map(({ filter, qos }) => html`<div><bdi class="mono">${filter}</bdi> <small class="quiet">QoS ${qos}</small></div>`);
+  const lines = (some) => some.map(({ filter, qos }) => html`<div><bdi class="mono">${filter}</bdi> <small class="quiet">${`QoS\u00a0${qos}`}</small></div>`);
   return html`
     ${lines(subscriptions.slice(0, FILTERS_SHOWN))}
     ${subscriptionCount > FILTERS_SHOWN && html`
@@ -31,7 +31,7 @@ function Subscriptions({ client: { subscriptions, subscriptionCount } }) {
 }
 
 const CLIENTS = [
-  { title: 'Client', of: (one) => one.clientId, show: (id) => html`<bdi class="title">${id}</bdi>` },
+  { title: 'Client', of: (one) => one.clientId, show: (id) => html`<b><bdi>${id}</bdi></b>` },
   {
     title: 'State',
     of: (one) => (one.connected ? 'connected' : 'offline'),

@@ -199,7 +199,7 @@ public final class MqttAdmin implements Mqtt {
 
     private CompletionStage<Void> inTime(CompletionStage<Void> own) {
         return own.toCompletableFuture()
-                .orTimeout(broker.settings().adminTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                .orTimeout(broker.settings().stateTimeout().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private CompletionStage<List<MqttOffset>> ends(String name) {

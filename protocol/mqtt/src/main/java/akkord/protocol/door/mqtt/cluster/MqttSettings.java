@@ -26,7 +26,7 @@ public record MqttSettings(
         Duration claimTimeout,
         Duration backlogRetention,
         Duration retryAfter,
-        Duration adminTimeout,
+        Duration stateTimeout,
         Duration drainTimeout) {
 
     private static final int TWO_BYTES_MAX = 0xFFFF;
@@ -56,7 +56,7 @@ public record MqttSettings(
                 mqtt.getDuration("claim-timeout"),
                 mqtt.getDuration("backlog-retention"),
                 mqtt.getDuration("retry-after"),
-                mqtt.getDuration("admin-timeout"),
+                mqtt.getDuration("state-timeout"),
                 root.getDuration("akkord.doors.drain-timeout"));
     }
 

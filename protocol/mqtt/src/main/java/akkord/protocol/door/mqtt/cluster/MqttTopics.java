@@ -82,7 +82,7 @@ public final class MqttTopics {
                     return topic;
                 })
                 .thenCompose(
-                        known -> metadata.await(image -> image.topics().containsKey(topic), settings.adminTimeout()))
+                        known -> metadata.await(image -> image.topics().containsKey(topic), settings.stateTimeout()))
                 .thenAccept(image -> {});
     }
 }

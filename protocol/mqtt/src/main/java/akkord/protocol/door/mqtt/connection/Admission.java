@@ -65,6 +65,10 @@ final class Admission {
                 why.getMessage());
     }
 
+    static Reason unavailable(Throwable failure) {
+        return new Reason(ReasonCode.SERVER_UNAVAILABLE, "MQTT's topics are not available: " + CallFailure.of(failure).getMessage());
+    }
+
     static @Nullable Reason refusalOfSession(Broker broker, Connect connect, Identity identity) {
         Owners owners = broker.state().sessions().get(identity.clientId());
         if (broker.settings().session().bindsSessionsToUsers()

@@ -26,7 +26,6 @@ import akkord.protocol.net.DoorConnection;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.access.LoginRequest;
-import akkord.protocol.services.client.Client;
 import akkord.protocol.time.SteadyTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -283,18 +282,26 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         }
         LoginRequest request = new LoginRequest(
                 connection.address(), connection.tls(), Admission.credentials(connect.secret()), clientId);
-        broker.services()
-                .logIn(request)
-                .thenCompose(client -> broker.ready().thenApply(ready -> client))
-                .whenComplete((Client client, @Nullable Throwable failure) -> execute(() -> {
-                    if (failure == null) open(connect, client.login());
-                    else end(Admission.refusalOfLogin(connect, failure));
+        broker.services().logIn(request).whenComplete((client, failure) -> execute(() -> {
+            if (failure == null) awaitState(connect, client.login());
+            else end(Admission.refusalOfLogin(connect, failure));
+        }));
+    }
+
+    private void awaitState(Connect connect, Login login) {
+        connection.loggedIn();
+        broker.ready()
+                .toCompletableFuture()
+                .copy()
+                .orTimeout(broker.settings().stateTimeout().toMillis(), MILLISECONDS)
+                .whenComplete((ready, failure) -> execute(() -> {
+                    if (failure == null) open(connect, login);
+                    else end(Admission.unavailable(failure));
                 }));
     }
 
     private void open(Connect connect, Login login) {
         if (isRefused) return;
-        connection.loggedIn();
         Identity identity = new Identity(
                 clientId,
                 token,
