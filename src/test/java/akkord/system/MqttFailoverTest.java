@@ -85,7 +85,9 @@ class MqttFailoverTest {
 
     /** A partition whose only in-sync replica is killed would be unavailable until that node returns. */
     private void killWhenReplicated(RunningCluster cluster, int node) {
-        await("node " + node + " may go", () -> cluster.node(3).run("cluster", "can-stop", "" + node).exitCode() == 0);
+        await(
+                "node " + node + " may go",
+                () -> cluster.node(3).run("cluster", "can-stop", "" + node).exitCode() == 0);
         cluster.node(node).kill9();
     }
 

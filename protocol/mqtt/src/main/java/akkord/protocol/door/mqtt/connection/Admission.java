@@ -66,7 +66,9 @@ final class Admission {
     }
 
     static Reason unavailable(Throwable failure) {
-        return new Reason(ReasonCode.SERVER_UNAVAILABLE, "MQTT's topics are not available: " + CallFailure.of(failure).getMessage());
+        return new Reason(
+                ReasonCode.SERVER_UNAVAILABLE,
+                "MQTT's topics are not available: " + CallFailure.of(failure).getMessage());
     }
 
     static @Nullable Reason refusalOfSession(Broker broker, Connect connect, Identity identity) {

@@ -74,7 +74,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         this.broker = broker;
         this.connection = connection;
         reader = new PacketReader(broker.settings().session().packets());
-        output = new Output(connection.channel());
+        output = new Output(connection, () -> run(this::advance));
         memory = new ConnectionMemory(broker.memory());
     }
 
@@ -112,9 +112,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     @Override
     public void wake() {
-        execute(() -> {
-            if (session != null) session.advance();
-        });
+        execute(this::advance);
     }
 
     @Override
@@ -146,7 +144,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     /** Nothing is delivered under expired credentials; the next check ends the connection. */
     @Override
     public boolean isWritable() {
-        return connection.channel().isWritable() && !isOutputThrottled && access != null && !access.hasExpired();
+        return !isOutputThrottled && access != null && !access.hasExpired() && output.hasRoom();
     }
 
     @Override
@@ -179,6 +177,10 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     public void release() {
         memory.close();
         broker.release(token, clientId);
+    }
+
+    private void advance() {
+        if (session != null) session.advance();
     }
 
     /** Runs a task, and then handles the packets that the session has room for. A bug ends only this connection. */
@@ -282,10 +284,12 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         }
         LoginRequest request = new LoginRequest(
                 connection.address(), connection.tls(), Admission.credentials(connect.secret()), clientId);
-        broker.services().logIn(request).whenComplete((client, failure) -> execute(() -> {
-            if (failure == null) awaitState(connect, client.login());
-            else end(Admission.refusalOfLogin(connect, failure));
-        }));
+        broker.services()
+                .logIn(request)
+                .whenComplete((client, failure) -> execute(() -> {
+                    if (failure == null) awaitState(connect, client.login());
+                    else end(Admission.refusalOfLogin(connect, failure));
+                }));
     }
 
     private void awaitState(Connect connect, Login login) {

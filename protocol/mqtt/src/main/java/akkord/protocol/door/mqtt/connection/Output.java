@@ -4,6 +4,7 @@ import akkord.protocol.door.mqtt.packet.ClientPacket.ClientLimits;
 import akkord.protocol.door.mqtt.packet.PacketWriter;
 import akkord.protocol.door.mqtt.packet.ServerPacket;
 import akkord.protocol.door.mqtt.packet.Version;
+import akkord.protocol.net.DoorConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +15,46 @@ final class Output implements Runnable {
     private static final int GATHERED_BYTES_MAX = 16 << 10;
     private static final PacketWriter BEFORE_CONNECT = new PacketWriter(Version.V3_1_1, ClientLimits.DEFAULT);
 
+    private enum Turn {
+        NONE,
+        /** A budget that has room answers inside the call. */
+        ASKING,
+        WAITING,
+        GRANTED
+    }
+
+    private final DoorConnection connection;
     private final Channel channel;
+    private final Runnable deliver;
+    private Turn turn = Turn.NONE;
     private PacketWriter writer = BEFORE_CONNECT;
     private @Nullable ByteBuf gathered;
     private boolean isFlushDue;
 
-    Output(Channel channel) {
-        this.channel = channel;
+    /** @param deliver has the session send messages */
+    Output(DoorConnection connection, Runnable deliver) {
+        this.connection = connection;
+        this.deliver = deliver;
+        channel = connection.channel();
+    }
+
+    /** Whether the socket and the node's budget for unsent bytes take another message. Asks for a turn if the budget is full. */
+    boolean hasRoom() {
+        if (!channel.isWritable()) return false;
+        if (turn != Turn.NONE) return turn == Turn.GRANTED;
+        turn = Turn.ASKING;
+        connection.deliverWithinBudget(this::onTurn);
+        if (turn == Turn.ASKING) turn = Turn.WAITING;
+        return turn == Turn.NONE;
+    }
+
+    private void onTurn() {
+        if (turn == Turn.WAITING) {
+            turn = Turn.GRANTED;
+            deliver.run();
+            flush();
+        }
+        turn = Turn.NONE;
     }
 
     void use(PacketWriter clients) {
