@@ -26,7 +26,6 @@ import akkord.protocol.net.DoorConnection;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.access.LoginRequest;
-import akkord.protocol.services.client.Client;
 import akkord.protocol.time.SteadyTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -75,7 +74,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         this.broker = broker;
         this.connection = connection;
         reader = new PacketReader(broker.settings().session().packets());
-        output = new Output(connection.channel());
+        output = new Output(connection, () -> run(this::advance));
         memory = new ConnectionMemory(broker.memory());
     }
 
@@ -113,9 +112,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     @Override
     public void wake() {
-        execute(() -> {
-            if (session != null) session.advance();
-        });
+        execute(this::advance);
     }
 
     @Override
@@ -147,7 +144,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     /** Nothing is delivered under expired credentials; the next check ends the connection. */
     @Override
     public boolean isWritable() {
-        return connection.channel().isWritable() && !isOutputThrottled && access != null && !access.hasExpired();
+        return !isOutputThrottled && access != null && !access.hasExpired() && output.hasRoom();
     }
 
     @Override
@@ -180,6 +177,10 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     public void release() {
         memory.close();
         broker.release(token, clientId);
+    }
+
+    private void advance() {
+        if (session != null) session.advance();
     }
 
     /** Runs a task, and then handles the packets that the session has room for. A bug ends only this connection. */
@@ -285,16 +286,26 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
                 connection.address(), connection.tls(), Admission.credentials(connect.secret()), clientId);
         broker.services()
                 .logIn(request)
-                .thenCompose(client -> broker.ready().thenApply(ready -> client))
-                .whenComplete((Client client, @Nullable Throwable failure) -> execute(() -> {
-                    if (failure == null) open(connect, client.login());
+                .whenComplete((client, failure) -> execute(() -> {
+                    if (failure == null) awaitState(connect, client.login());
                     else end(Admission.refusalOfLogin(connect, failure));
+                }));
+    }
+
+    private void awaitState(Connect connect, Login login) {
+        connection.loggedIn();
+        broker.ready()
+                .toCompletableFuture()
+                .copy()
+                .orTimeout(broker.settings().stateTimeout().toMillis(), MILLISECONDS)
+                .whenComplete((ready, failure) -> execute(() -> {
+                    if (failure == null) open(connect, login);
+                    else end(Admission.unavailable(failure));
                 }));
     }
 
     private void open(Connect connect, Login login) {
         if (isRefused) return;
-        connection.loggedIn();
         Identity identity = new Identity(
                 clientId,
                 token,
