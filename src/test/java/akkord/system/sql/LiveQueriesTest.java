@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Live queries on one node. {@code LiveQueryFailoverTest} has the loss of a node. */
+/** Live queries on one node. */
 @ExtendWith(SqlNode.Shared.class)
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("sql node")

@@ -157,6 +157,10 @@ class SecuredSqlTest {
             Eventually.holds("it has written", WITHIN, () -> Rows.of(sql, "SHOW LIVE QUERIES")
                     .equals(List.of("report|running|1|sales|report|0|1|0|0|null")));
 
+            // Without any right to read, the clerk could not ask for the status.
+            admin.createAcls(List.of(clerkMay(AclOperation.READ, "report")))
+                    .all()
+                    .get();
             admin.deleteAcls(List.of(clerkMay(AclOperation.READ, "sales").toFilter()))
                     .all()
                     .get();
@@ -165,6 +169,9 @@ class SecuredSqlTest {
                     .contains("not authorized"));
 
             admin.createAcls(List.of(clerkMay(AclOperation.READ, "sales")))
+                    .all()
+                    .get();
+            admin.deleteAcls(List.of(clerkMay(AclOperation.READ, "report").toFilter()))
                     .all()
                     .get();
             Rows.run(sql, "DROP LIVE QUERY report");

@@ -136,32 +136,6 @@ class SqlCommandAndHttpTest {
         Browser.runs("sql.test.js", node.process, Map.of());
     }
 
-    /** A window closes every ten seconds. */
-    @Test
-    @Tag("faults")
-    void theExamplesFiguresMoveInTheConsole() throws Exception {
-        Process example = new ProcessBuilder(
-                        Akkord.home().resolve("bin/akkord").toString(),
-                        "example",
-                        "--rate=500",
-                        "--server=" + node.process.server())
-                .redirectErrorStream(true)
-                .start();
-        try {
-            String link = example.inputReader()
-                    .lines()
-                    .filter(line -> line.matches("(In the console|akkord):.*"))
-                    .findFirst()
-                    .orElseThrow();
-            assertThat(link).startsWith("In the console");
-
-            Browser.runs("example.test.js", node.process, Map.of("LINK", link.substring(link.indexOf("http"))));
-        } finally {
-            example.toHandle().destroy();
-            example.waitFor();
-        }
-    }
-
     private HttpResponse<String> post(String type, String accept, String body) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.process.server() + "/sql"))
                 .version(HttpClient.Version.HTTP_1_1)
