@@ -129,6 +129,33 @@ class DurableQueuesTest {
     }
 
     @Test
+    void aMessageThatFailsSchemaValidationIsRefusedWithoutThoseThatShareItsWrite() throws Exception {
+        declare("checked", QueueOptions.builder());
+        // Absent keys pass, and no key names a schema.
+        set(ConfigResource.Type.TOPIC, "checked", "akkord.key.schema.validation", "id");
+        QueueMessage bad = new QueueMessage(ByteString.copyFromUtf8("key"), ByteString.EMPTY, List.of());
+        Eventually.holds(
+                "the node has the setting",
+                WITHIN,
+                () -> await(queues.publish("checked", List.of(bad)).handle((written, failure) -> failure != null)));
+        long unchecked = counts("checked").ready();
+
+        List<String> bodies =
+                IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+        List<CompletionStage<Void>> good = new ArrayList<>();
+        List<CompletionStage<Void>> refused = new ArrayList<>();
+        for (String body : bodies) {
+            good.add(queues.publish("checked", List.of(message(body))));
+            if (good.size() % 50 == 0) refused.add(queues.publish("checked", List.of(bad)));
+        }
+
+        good.forEach(Inbox::await);
+        refused.forEach(call -> assertRefused(call, "INVALID_RECORD"));
+        assertThat(new Inbox(queues, "checked", 200).accept((int) unchecked + bodies.size()))
+                .endsWith(bodies.toArray(String[]::new));
+    }
+
+    @Test
     void aRequeueOrAClosedConsumerCountsAsAFailureAndAReleaseDoesNot() throws Exception {
         declare("again", QueueOptions.builder(), "a");
         Inbox first = new Inbox(queues, "again", 1);

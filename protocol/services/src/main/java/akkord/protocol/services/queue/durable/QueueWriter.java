@@ -97,10 +97,14 @@ final class QueueWriter {
         List<Call> batch = takeBatch(queue.id());
         if (batch.isEmpty()) return;
         room(queue).thenCompose(room -> write(queue, admit(queue, batch, room))).whenComplete((written, failure) -> {
-            Throwable why = failure == null || queue.existsIn(context.metadata().image()) ? failure : queue.deleted();
-            for (Call call : batch) call.complete(why == null ? null : GrpcStatuses.cause(why));
+            if (failure != null) complete(queue, batch, failure);
             context.executor().execute(() -> writeNext(queue));
         });
+    }
+
+    private void complete(StoredQueue queue, List<Call> calls, @Nullable Throwable failure) {
+        Throwable why = failure == null || queue.existsIn(context.metadata().image()) ? failure : queue.deleted();
+        for (Call call : calls) call.complete(why == null ? null : GrpcStatuses.cause(why));
     }
 
     /** How many more messages the queue accepts. Other nodes may use the same room at the same time. */
@@ -111,24 +115,47 @@ final class QueueWriter {
         return keepers.count(queue).thenApply(counts -> options.lengthMax() - counts.ready());
     }
 
-    /** Refuses the calls that do not fit, and returns the others' records. */
-    private static List<NewRecord> admit(StoredQueue queue, List<Call> batch, long room) {
-        List<NewRecord> records = new ArrayList<>(batch.size());
+    /** Refuses the calls that do not fit, and returns the others. */
+    private static List<Call> admit(StoredQueue queue, List<Call> batch, long room) {
+        List<Call> admitted = new ArrayList<>(batch.size());
+        long messages = 0;
         for (Call call : batch) {
-            if ((long) records.size() + call.messages.size() <= room)
-                for (QueueMessage message : call.messages) records.add(record(message));
-            else
+            if (messages + call.messages.size() <= room) {
+                admitted.add(call);
+                messages += call.messages.size();
+            } else
                 call.complete(new RefusedException(
                         ErrorCode.POLICY_VIOLATION,
                         "the queue \"" + queue.name() + "\" is full: it takes "
                                 + queue.options().lengthMax() + " ready messages"));
         }
-        return records;
+        return admitted;
     }
 
-    private CompletionStage<Void> write(StoredQueue queue, List<NewRecord> records) {
-        if (records.isEmpty()) return CompletableFuture.completedFuture(null);
+    /** Completes the calls. An invalid record refuses its whole request, so the calls are halved until its own is found. */
+    private CompletionStage<Void> write(StoredQueue queue, List<Call> calls) {
+        if (calls.isEmpty()) return CompletableFuture.completedFuture(null);
+        return produce(queue, calls).handle((written, failure) -> failure).thenCompose(failure -> {
+            if (calls.size() == 1 || !isInvalidRecord(failure)) {
+                complete(queue, calls, failure);
+                return CompletableFuture.completedFuture(null);
+            }
+            int half = calls.size() / 2;
+            return write(queue, calls.subList(0, half))
+                    .thenCompose(first -> write(queue, calls.subList(half, calls.size())));
+        });
+    }
+
+    private static boolean isInvalidRecord(@Nullable Throwable failure) {
+        return failure != null
+                && GrpcStatuses.cause(failure) instanceof RefusedException refused
+                && refused.refusal().code() == ErrorCode.INVALID_RECORD;
+    }
+
+    private CompletionStage<Void> produce(StoredQueue queue, List<Call> calls) {
         if (!queue.existsIn(context.metadata().image())) throw queue.deleted();
+        List<NewRecord> records = new ArrayList<>(calls.size());
+        for (Call call : calls) for (QueueMessage message : call.messages) records.add(record(message));
         ProduceRequest request = ProduceRequest.newBuilder()
                 .setTopic(queue.topic())
                 .setPartition(0)
