@@ -69,7 +69,8 @@ final class AppendIntake {
         order.inLeaderEpoch(replica.state().leaderEpoch());
         PendingAppend pending = new PendingAppend(append, order).countedIn(replica.traffic());
         boolean crowded = replica.core().isCrowded() || unwritten.preparations.isFull();
-        Admission verdict = firstVerdict(pending, crowded);
+        Refusal ofDoor = append.refusal();
+        Admission verdict = ofDoor == null ? firstVerdict(pending, crowded) : new Admission.Refused(ofDoor);
         if (!(verdict instanceof Admission.Refused) && transactions.isToJoin(pending)) transactions.join(pending);
         else route(pending, verdict);
     }

@@ -18,6 +18,7 @@ import akkord.protocol.controller.ControllerCommand.IsrChanged;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.controller.ControllerCommand.ReplicaReport;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.PartitionImage;
@@ -223,11 +224,20 @@ final class PartitionFixture implements AutoCloseable {
     }
 
     CompletableFuture<AppendResult> append(ByteBuffer batches, Acks acks, Duration within) {
+        return append(batches, acks, within, null);
+    }
+
+    CompletableFuture<AppendResult> appendRefused(ByteBuffer batches, Refusal ofDoor) {
+        return append(batches, Acks.ALL, Duration.ofMinutes(1), ofDoor);
+    }
+
+    private CompletableFuture<AppendResult> append(
+            ByteBuffer batches, Acks acks, Duration within, @Nullable Refusal ofDoor) {
         CompletableFuture<AppendResult> answer = new CompletableFuture<>();
         taken.incrementAndGet();
         BatchBytes bytes = new BatchBytes(batches, released::incrementAndGet);
         long deadlineMillis = System.currentTimeMillis() + within.toMillis();
-        partition.tell(new PartitionCommand.Append(bytes, acks, deadlineMillis, result -> {
+        partition.tell(new PartitionCommand.Append(bytes, acks, deadlineMillis, this, null, ofDoor, result -> {
             if (!answer.complete(result)) answeredTwice.incrementAndGet();
         }));
         return answer;

@@ -9,6 +9,7 @@ import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.Acks;
@@ -104,6 +105,23 @@ class PartitionProducersTest {
             for (int i = 0; i < 3; i++)
                 assertThat(appended(node.append(batch(i * 2), Acks.ALL)).baseOffset())
                         .isEqualTo(i * 2L);
+        }
+    }
+
+    @Test
+    void theFirstBatchOfAProducerIsNotLeftOutBecauseTheDoorRefusedIt() {
+        try (PartitionFixture node = new PartitionFixture(data, Durability.PAGE_CACHE)) {
+            node.leading();
+            Refusal away = new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, "the registry does not answer");
+            for (int attempt = 0; attempt < 3; attempt++) {
+                refused(node.appendRefused(batch(0), away), ErrorCode.NOT_ENOUGH_REPLICAS);
+                refused(node.append(batch(2), Acks.ALL), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            }
+            for (int i = 0; i < 2; i++)
+                assertThat(appended(node.append(batch(i * 2), Acks.ALL)).baseOffset())
+                        .isEqualTo(i * 2L);
+            node.settle();
+            node.assertEveryBufferReleasedOnce();
         }
     }
 

@@ -32,6 +32,8 @@ public sealed interface PartitionCommand extends PartitionMessage {
      * @param connection identifies the client's connection, and equals only itself. A batch that is repeated on the
      *     same connection was refused before
      * @param transaction the producer of transactional batches; otherwise null
+     * @param refusal a retriable refusal that the door has already decided; otherwise null. The partition answers with
+     *     it, and keeps the producer's later batches from overtaking the retry
      */
     record Append(
             BatchBytes batches,
@@ -39,10 +41,22 @@ public sealed interface PartitionCommand extends PartitionMessage {
             long deadlineMillis,
             Object connection,
             @Nullable TransactionalProducer transaction,
+            @Nullable Refusal refusal,
             Reply<AppendResult> replyTo)
             implements PartitionCommand {
 
         private static final Object NONE = "no connection";
+
+        /** For batches that the door has not refused. */
+        public Append(
+                BatchBytes batches,
+                Acks acks,
+                long deadlineMillis,
+                Object connection,
+                @Nullable TransactionalProducer transaction,
+                Reply<AppendResult> replyTo) {
+            this(batches, acks, deadlineMillis, connection, transaction, null, replyTo);
+        }
 
         /** For a producer that is not idempotent. */
         public Append(BatchBytes batches, Acks acks, long deadlineMillis, Reply<AppendResult> replyTo) {

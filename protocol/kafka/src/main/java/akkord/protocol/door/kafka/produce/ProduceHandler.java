@@ -79,7 +79,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
             answer.refuse(slot, to.name() == null ? Errors.UNKNOWN_TOPIC_ID : Errors.INVALID_RECORD, problem);
             return;
         }
-        SentBatch batch = new SentBatch(to, records.buffer(), slot, answer);
+        SentBatch batch = new SentBatch(to, records.buffer(), slot, answer, null);
         if (ProducedBatch.isZstd(batch.bytes()) && answer.version() < ProducedBatch.ZSTD_FROM_VERSION) {
             batch.refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce version 7 or newer");
             return;

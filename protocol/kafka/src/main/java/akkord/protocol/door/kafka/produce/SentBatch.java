@@ -1,6 +1,7 @@
 package akkord.protocol.door.kafka.produce;
 
 import akka.actor.typed.ActorRef;
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.LocalPartition;
@@ -13,8 +14,21 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** One partition's batch and its entry in the response. Is either appended or refused, once. */
-record SentBatch(ProduceTarget to, ByteBuffer bytes, PartitionProduceResponse slot, ProduceAnswer answer) {
+/**
+ * One partition's batch and its entry in the response. Is either appended or refused, once.
+ *
+ * @param retriable see {@link Append#refusal}
+ */
+record SentBatch(
+        ProduceTarget to,
+        ByteBuffer bytes,
+        PartitionProduceResponse slot,
+        ProduceAnswer answer,
+        @Nullable Refusal retriable) {
+
+    SentBatch refusedForNow(Refusal why) {
+        return new SentBatch(to, bytes, slot, answer, why);
+    }
 
     void append(LocalPartition partition) {
         // First, so that if this throws, no bytes are held and no result is pending.
@@ -25,7 +39,8 @@ record SentBatch(ProduceTarget to, ByteBuffer bytes, PartitionProduceResponse sl
                 ? result -> answer.appended(slot, result)
                 : result -> answer.appended(slot, TransactionalBatches.forVersion(answer.version(), result));
         answer.asked();
-        actor.tell(new Append(held, to.acks(), to.deadlineMillis(), answer.connectionId(), transaction, reply));
+        actor.tell(
+                new Append(held, to.acks(), to.deadlineMillis(), answer.connectionId(), transaction, retriable, reply));
     }
 
     void refuse(AppendResult.NotAppended refusal) {

@@ -1,6 +1,7 @@
 package akkord.protocol.door.kafka.produce;
 
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.produce.ProduceTarget.Place;
 import akkord.protocol.memory.MemoryAccount;
@@ -99,6 +100,8 @@ final class ValidatedBatches {
         try {
             Optional<NotAppended> refusal = waiting.refusal().join();
             if (refusal.isEmpty()) route.send(waiting.call(), batch);
+            else if (refusal.get().why().code() == ErrorCode.NOT_ENOUGH_REPLICAS)
+                route.send(waiting.call(), batch.refusedForNow(refusal.get().why()));
             else batch.refuse(refusal.get());
         } catch (RuntimeException fault) {
             LOG.error("a validated batch for {} could not be routed", batch.to().place(), fault);

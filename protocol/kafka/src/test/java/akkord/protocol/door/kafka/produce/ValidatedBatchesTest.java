@@ -98,6 +98,22 @@ class ValidatedBatchesTest {
     }
 
     @Test
+    void thePartitionLearnsOfARetriableRefusalBeforeItGetsTheNextBatch() {
+        produce(0, 1);
+        produce(0, 2);
+        Refusal away = new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, "the registry does not answer");
+
+        end(1, Optional.empty());
+        end(0, Optional.of(new NotAppended(away)));
+
+        List<Append> appends = node.partitions.get(0).inbox.getAllReceived().stream()
+                .map(Append.class::cast)
+                .toList();
+        appends.forEach(append -> append.batches().release().run());
+        assertThat(appends).map(Append::refusal).containsExactly(away, null);
+    }
+
+    @Test
     void aTopicWithoutTheSettingIsNotChecked() {
         settings = Map.of("akkord.value.schema.validation", "none", "retention.ms", "1");
         produce(0, 1);
