@@ -20,10 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SchemaCache implements SchemaLookup {
 
-    /** The estimated heap of a schema with its parsed form: a fixed part, and a factor for its text and that of its references. */
+    /** The estimated heap of a schema beside its {@link ParsedSize}. */
     private static final int SCHEMA_BYTES = 4 << 10;
 
-    private static final int BYTES_PER_CHAR = 16;
     private static final int SUBJECT_BYTES = 300;
     private static final int VERSION_BYTES = 120;
     private static final int GUID_BYTES = 200;
@@ -129,9 +128,9 @@ public final class SchemaCache implements SchemaLookup {
     }
 
     private static int bytes(ResolvedSchema schema) {
-        long chars = schema.text().length();
-        for (String text : schema.referencedTexts().values()) chars += text.length();
-        return (int) Math.min(Integer.MAX_VALUE, SCHEMA_BYTES + BYTES_PER_CHAR * chars);
+        long parsed = ParsedSize.of(
+                schema.type(), schema.text(), schema.referencedTexts().values());
+        return (int) Math.min(Integer.MAX_VALUE, SCHEMA_BYTES + parsed);
     }
 
     private static <T> CompletableFuture<Optional<T>> ifFound(CompletableFuture<T> request) {

@@ -1,5 +1,6 @@
 package akkord.protocol.schemas;
 
+import akkord.protocol.schema.ParsedSize;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
@@ -44,6 +45,14 @@ public record SchemaLimits(
         if (name.length() > NAME_CHARS_MAX)
             throw new InvalidSchemaException(
                     "The name " + name.substring(0, 60) + "... has more than " + NAME_CHARS_MAX + " characters.");
+    }
+
+    /** @throws InvalidSchemaException if the estimate is above {@link ParsedSize#BYTES_MAX} */
+    public static void checkParsedSize(long bytes) {
+        if (bytes > ParsedSize.BYTES_MAX)
+            throw new InvalidSchemaException("The schema has too many parts: with its references it would take about "
+                    + bytes + " bytes of memory; the limit is " + ParsedSize.BYTES_MAX
+                    + ", a 25th of the node's heap (AKKORD_HEAP).");
     }
 
     /** The end of a message that refuses an input: the limit's value and the name of its setting. */

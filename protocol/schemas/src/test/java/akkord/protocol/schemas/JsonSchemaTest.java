@@ -42,6 +42,11 @@ class JsonSchemaTest {
     }
 
     @Test
+    void aShortSchemaWhoseParsedFormWouldFillTheHeapIsRefused() {
+        assertInvalid(() -> jsonSchema("{'anyOf':[" + "{},".repeat(190_000) + "{}]}"), "too many parts");
+    }
+
+    @Test
     void aMatchingPayloadIsKeptButForWhiteSpace() {
         ParsedSchema order = jsonSchema(ORDER);
 

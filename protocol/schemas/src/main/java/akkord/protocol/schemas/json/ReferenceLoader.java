@@ -2,6 +2,8 @@ package akkord.protocol.schemas.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.schema.ParsedSize;
+import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schemas.InvalidSchemaException;
 import akkord.protocol.schemas.SchemaLimits;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,6 +33,7 @@ final class ReferenceLoader extends SchemaLoader {
     private final Map<String, String> references;
     private final Map<String, String> namesById = new HashMap<>();
     private final Map<String, Integer> loads = new HashMap<>();
+    private long parsedBytes;
 
     ReferenceLoader(Map<String, String> references, SchemaLimits limits) {
         super(List.of(), List.of());
@@ -59,6 +62,8 @@ final class ReferenceLoader extends SchemaLoader {
         if (loads.merge(String.valueOf(name), 1, Integer::sum) > URIS_PER_REFERENCE_MAX)
             throw new InvalidSchemaException("The reference " + name + " is circular, or is reached by more than "
                     + URIS_PER_REFERENCE_MAX + " different URIs.");
+        parsedBytes += ParsedSize.of(SchemaType.JSON, text);
+        SchemaLimits.checkParsedSize(parsedBytes);
         return () -> new ByteArrayInputStream(text.getBytes(UTF_8));
     }
 

@@ -1,5 +1,6 @@
 package akkord.protocol.schemas.parser;
 
+import akkord.protocol.schema.ParsedSize;
 import akkord.protocol.schemas.InvalidSchemaException;
 import akkord.protocol.schemas.ParsedSchema;
 import akkord.protocol.schemas.SchemaLimits;
@@ -52,6 +53,8 @@ public final class SchemaParser {
         if (bytes > limits.schemaBytesMax())
             throw new InvalidSchemaException("The schema has " + bytes + " bytes with its references; "
                     + SchemaLimits.limit("max-schema-size", limits.schemaBytesMax()) + ".");
+        SchemaLimits.checkParsedSize(
+                ParsedSize.of(source.type(), source.text(), source.references().values()));
     }
 
     private static int bytesOf(String text) {
