@@ -6,6 +6,7 @@ import akkord.protocol.schemas.InvalidPayloadException;
 import akkord.protocol.schemas.JsonStyle;
 import akkord.protocol.schemas.PayloadType;
 import akkord.protocol.schemas.SchemaLimits;
+import akkord.protocol.schemas.limits.PayloadTrees;
 import akkord.protocol.schemas.limits.JsonInput;
 import akkord.protocol.schemas.limits.Steps;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The payloads of one JSON Schema. They are JSON already, so both styles are the same. */
 final class JsonPayloads implements PayloadType {
@@ -51,8 +53,10 @@ final class JsonPayloads implements PayloadType {
     @Override
     public byte[] toJson(ByteBuffer payload, JsonStyle style) {
         byte[] json = JsonInput.bytes(payload);
-        JsonInput.payload(json, limits);
-        return withoutWhiteSpace(json);
+        return PayloadTrees.withRoom(json.length, limits, () -> {
+            JsonInput.payload(json, limits);
+            return withoutWhiteSpace(json);
+        });
     }
 
     @Override
@@ -62,9 +66,13 @@ final class JsonPayloads implements PayloadType {
     }
 
     private void check(byte[] json) {
-        InvalidPayloadException fault;
+        InvalidPayloadException fault = PayloadTrees.withRoom(json.length, limits, () -> fault(json));
+        if (fault != null) throw fault;
+    }
+
+    private @Nullable InvalidPayloadException fault(byte[] json) {
         try {
-            fault = Validation.fault(validator, JsonInput.payload(json, limits), new Steps(limits, json.length));
+            return Validation.fault(validator, JsonInput.payload(json, limits), new Steps(limits, json.length));
         } catch (Steps.Exhausted exhausted) {
             throw new InvalidPayloadException("checking it " + exhausted.getMessage());
         } catch (SchemaException unusable) {
@@ -73,7 +81,6 @@ final class JsonPayloads implements PayloadType {
             // Only a $dynamicRef can still be circular here.
             throw new InvalidPayloadException("its subschemas refer to each other in too long a chain");
         }
-        if (fault != null) throw fault;
     }
 
     private static byte[] withoutWhiteSpace(byte[] json) {

@@ -4,6 +4,7 @@ import akkord.protocol.schemas.Field;
 import akkord.protocol.schemas.Field.Kind;
 import akkord.protocol.schemas.JsonStyle;
 import akkord.protocol.schemas.PayloadType;
+import akkord.protocol.schemas.limits.PayloadTrees;
 import akkord.protocol.schemas.limits.JsonInput;
 import akkord.protocol.schemas.limits.JsonOutput;
 import com.google.protobuf.ByteString;
@@ -55,14 +56,14 @@ final class ProtoPayloads implements PayloadType {
     @Override
     public byte[] toJson(ByteBuffer payload, JsonStyle style) {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(JsonInput.bytes(payload));
-        return JsonOutput.write(context.limits(), out -> new ProtoToJson(context, out, style).write(message, bytes));
+        return PayloadTrees.withRoom(bytes.size(), context.limits(), () -> JsonOutput.write(context.limits(), out -> new ProtoToJson(context, out, style).write(message, bytes)));
     }
 
     @Override
     public byte[] fromJson(byte[] json, JsonStyle style) {
-        byte[] payload = new ProtoFromJson(context)
+        byte[] payload = PayloadTrees.withRoom(json.length, context.limits(), () -> new ProtoFromJson(context)
                 .message(message, JsonInput.payload(json, context.limits()))
-                .toByteArray();
+                .toByteArray());
         new ProtoCheck(context).check(message, payload, 0);
         return payload;
     }
