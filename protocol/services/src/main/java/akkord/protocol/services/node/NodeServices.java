@@ -16,6 +16,7 @@ import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Producer;
@@ -47,6 +48,7 @@ import akkord.protocol.services.balance.BalanceService;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
+import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.cluster.ClusterService;
 import akkord.protocol.services.cluster.FolderCalls;
 import akkord.protocol.services.cluster.NodeConfigCalls;
@@ -72,6 +74,7 @@ import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;
 import akkord.protocol.services.produce.ProducerService;
+import akkord.protocol.services.produce.SequencedProduce;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
@@ -90,6 +93,7 @@ import akkord.protocol.services.relay.LeaderReads;
 import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.security.SecurityService;
+import akkord.protocol.services.sql.live.NamedQueries;
 import akkord.protocol.services.topic.TopicContext;
 import akkord.protocol.services.topic.TopicCreation;
 import akkord.protocol.services.topic.TopicsService;
@@ -119,6 +123,7 @@ public final class NodeServices {
 
     private final ActorSystem<?> system;
     private final DoorSecurity security;
+    private final LazySql sql;
     private final Logins logins;
     private final GuardedServices guarded;
     private final Clients clients;
@@ -127,6 +132,8 @@ public final class NodeServices {
     private final MonitorService monitor;
     private final DeadLetters deadLetters;
     private final Supplier<SharedReader> sharedReader;
+    private final SequencedWrites sequencedWrites;
+    private final MqttSwitch mqtt = new MqttSwitch();
     private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
 
@@ -154,7 +161,7 @@ public final class NodeServices {
         Supplier<Queues> allQueues =
                 Suppliers.memoize(() -> temporaryQueues.get().open());
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
-        LazySql sql = new LazySql(system, context);
+        sql = new LazySql(system, context, creation, this::client);
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
@@ -172,6 +179,7 @@ public final class NodeServices {
                 new Service<>(
                         Features.name, Features.class, new FeaturesService(context.metadata(), context.controller())),
                 new Service<>(Backups.name, Backups.class, backups(system, context)),
+                new Service<>(Mqtt.name, Mqtt.class, mqtt),
                 new Service<>(Balance.name, Balance.class, balance(context)),
                 new Service<>(Cluster.name, Cluster.class, cluster(system, context))));
         health = new HealthService(all.stream().map(Service::name).collect(Collectors.toSet()));
@@ -184,6 +192,7 @@ public final class NodeServices {
                         .serve(in))));
         all.add(new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
+        sequencedWrites = new SequencedProduce(produce);
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
         delayedRecords = new DelayScan(context.metadata(), fetch);
         GuardContext guards = guards(system, context, settings);
@@ -223,6 +232,16 @@ public final class NodeServices {
         return client(Login.permanent(Caller.node(InetAddress.getLoopbackAddress()), ""));
     }
 
+    /** Checks no rights. */
+    public SequencedWrites sequencedWrites() {
+        return sequencedWrites;
+    }
+
+    /** The MQTT door gives its implementation of the service. Calls reach it behind their rows of {@link MethodRights}. */
+    public void serveMqtt(Mqtt service) {
+        mqtt.set(service);
+    }
+
     /** Created at the first call. */
     public SharedReader sharedReader() {
         return sharedReader.get();
@@ -248,6 +267,11 @@ public final class NodeServices {
 
     public List<WebSocketEndpoint> webSockets() {
         return List.copyOf(webSockets);
+    }
+
+    /** Checks no rights. Creates the SQL service. */
+    public NamedQueries liveQueries() {
+        return sql.service().named();
     }
 
     public HealthService health() {
