@@ -6,9 +6,9 @@ import akkord.protocol.schemas.InvalidPayloadException;
 import akkord.protocol.schemas.JsonStyle;
 import akkord.protocol.schemas.PayloadType;
 import akkord.protocol.schemas.SchemaLimits;
-import akkord.protocol.schemas.limits.PayloadTrees;
 import akkord.protocol.schemas.limits.JsonInput;
 import akkord.protocol.schemas.limits.JsonOutput;
+import akkord.protocol.schemas.limits.PayloadTrees;
 import akkord.protocol.schemas.limits.Steps;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -56,7 +56,8 @@ final class AvroPayloads implements PayloadType {
     public byte[] fromJson(byte[] json, JsonStyle style) {
         try {
             AvroFromJson encoder = new AvroFromJson(limits, new Steps(limits, json.length));
-            byte[] bytes = PayloadTrees.withRoom(json.length, limits, () -> encoder.encode(schema, JsonInput.payload(json, limits), style));
+            byte[] bytes = PayloadTrees.withRoom(
+                    json.length, limits, () -> encoder.encode(schema, JsonInput.payload(json, limits), style));
             return isUnframed() ? new AvroInput(bytes).bytes() : bytes;
         } catch (Steps.Exhausted exhausted) {
             throw new InvalidPayloadException("encoding it " + exhausted.getMessage());

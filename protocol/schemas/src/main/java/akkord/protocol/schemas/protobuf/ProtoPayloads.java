@@ -4,9 +4,9 @@ import akkord.protocol.schemas.Field;
 import akkord.protocol.schemas.Field.Kind;
 import akkord.protocol.schemas.JsonStyle;
 import akkord.protocol.schemas.PayloadType;
-import akkord.protocol.schemas.limits.PayloadTrees;
 import akkord.protocol.schemas.limits.JsonInput;
 import akkord.protocol.schemas.limits.JsonOutput;
+import akkord.protocol.schemas.limits.PayloadTrees;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -56,7 +56,11 @@ final class ProtoPayloads implements PayloadType {
     @Override
     public byte[] toJson(ByteBuffer payload, JsonStyle style) {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(JsonInput.bytes(payload));
-        return PayloadTrees.withRoom(bytes.size(), context.limits(), () -> JsonOutput.write(context.limits(), out -> new ProtoToJson(context, out, style).write(message, bytes)));
+        return PayloadTrees.withRoom(
+                bytes.size(),
+                context.limits(),
+                () -> JsonOutput.write(
+                        context.limits(), out -> new ProtoToJson(context, out, style).write(message, bytes)));
     }
 
     @Override
