@@ -191,6 +191,20 @@ class DurableQueuesTest {
     }
 
     @Test
+    void aKafkaBatchThatCouldNotBeDeliveredIsRefused() throws Exception {
+        declare("packed", QueueOptions.builder());
+        Map<String, Object> settings = node.kafka("admin");
+        settings.putAll(Map.of("compression.type", "lz4", "max.request.size", 40 << 20, "buffer.memory", 40 << 20));
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            assertThatThrownBy(() -> producer.send(new ProducerRecord<>("packed", "x".repeat(33 << 20)))
+                            .get())
+                    .hasMessageContaining("max.message.bytes");
+            producer.send(new ProducerRecord<>("packed", "small")).get();
+        }
+        assertThat(new Inbox(queues, "packed", 1).accept(1)).containsExactly("small");
+    }
+
+    @Test
     void aFullQueueRejectsPublishesUntilThereIsRoom() throws Exception {
         declare("full", QueueOptions.builder().lengthMax(2).overflow(QueueOptions.Overflow.REJECT_PUBLISH), "a", "b");
         assertRefused(queues.publish("full", List.of(message("c"))), "POLICY_VIOLATION");

@@ -9,6 +9,7 @@ package akkord.protocol.config;
  * @param maxMessageBytes of one batch as sent
  * @param compressionLevel on the scale of the codec that {@code compressionType} names; 0 for one without levels
  * @param maxDecompressedRecordBytes of one record, where the broker decompresses
+ * @param isQueue whether the topic stores a durable queue
  */
 public record TopicSettings(
         int segmentBytes,
@@ -33,9 +34,10 @@ public record TopicSettings(
         long fileDeleteDelayMillis,
         boolean preallocate,
         Compaction compaction,
-        Tiering tiering) {
+        Tiering tiering,
+        boolean isQueue) {
 
-    /** For a topic that is not tiered. */
+    /** For a topic that is neither tiered nor a queue. */
     public TopicSettings(
             int segmentBytes,
             long segmentMillis,
@@ -82,7 +84,8 @@ public record TopicSettings(
                 fileDeleteDelayMillis,
                 preallocate,
                 compaction,
-                Tiering.OFF);
+                Tiering.OFF,
+                false);
     }
 
     /**

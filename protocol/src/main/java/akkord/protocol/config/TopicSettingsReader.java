@@ -1,5 +1,6 @@
 package akkord.protocol.config;
 
+import akkord.protocol.queue.QueueConfig;
 import java.util.List;
 import java.util.Map;
 
@@ -39,7 +40,8 @@ final class TopicSettingsReader {
                 number("file.delete.delay.ms"),
                 flag("preallocate"),
                 compaction(),
-                tiering());
+                tiering(),
+                overrides.containsKey(QueueConfig.KEY));
     }
 
     private TopicSettings.Tiering tiering() {

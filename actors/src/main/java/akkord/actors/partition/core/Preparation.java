@@ -28,6 +28,7 @@ public final class Preparation {
     private final RecordRules rules;
     private final int decompressedBytesMax;
     private final int maxMessageBytes;
+    private final boolean isQueue;
     private final @Nullable Recompression recompression;
 
     Preparation(TopicPartition partition, TopicSettings settings, int decompressedBytesMax) {
@@ -35,6 +36,7 @@ public final class Preparation {
         this.rules = new RecordRules(settings);
         this.decompressedBytesMax = decompressedBytesMax;
         this.maxMessageBytes = settings.maxMessageBytes();
+        this.isQueue = settings.isQueue();
         BatchCompression target = codec(settings.compressionType());
         this.recompression =
                 target == null ? null : new Recompression(target, settings.compressionLevel(), decompressedBytesMax);
@@ -71,7 +73,8 @@ public final class Preparation {
                     return refused(
                             ErrorCode.MESSAGE_TOO_LARGE,
                             "a record batch of " + (RecordBatch.HEADER_BYTES + plain.limit())
-                                    + " bytes is larger than max.message.bytes, which is " + maxMessageBytes,
+                                    + " bytes, uncompressed, is larger than max.message.bytes, which is "
+                                    + maxMessageBytes,
                             List.of());
                 ByteBuffer batch = rewritten(batches, at, plain);
                 if (rules.lacksMaxTimestamp(batch, 0)) RecordRules.addMaxTimestamp(batch, 0, plain, 0, plain.limit());
@@ -88,11 +91,13 @@ public final class Preparation {
         return new Outcome.Prepared(joined(prepared));
     }
 
-    /** Checked before the batch is rewritten, which would take its size a second time. */
+    /**
+     * Checked before the batch is rewritten, which would take its size a second time. A queue's limit always applies to the
+     * uncompressed size, because the nodes decompress its batches to deliver them.
+     */
     private boolean isTooLargeUncompressed(ByteBuffer plain) {
-        return recompression != null
-                && recompression.target() == BatchCompression.NONE
-                && plain.limit() > maxMessageBytes - RecordBatch.HEADER_BYTES;
+        boolean isStoredPlain = recompression != null && recompression.target() == BatchCompression.NONE;
+        return (isQueue || isStoredPlain) && plain.limit() > maxMessageBytes - RecordBatch.HEADER_BYTES;
     }
 
     private ByteBuffer rewritten(ByteBuffer batches, int at, ByteBuffer plain) {

@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic's rules for single records: a key if it is compacted, a timestamp within bounds, and a maximum size. Records
- * are read only if the topic's settings or the batch header require it.
+ * A topic's rules for single records: a key if it is compacted, a timestamp within bounds, and a maximum size. A queue
+ * accepts only records that it can decode, because it could not deliver others. Records are read only if the topic's settings or the
+ * batch header require it.
  */
 record RecordRules(TopicSettings settings) {
 
@@ -22,12 +23,15 @@ record RecordRules(TopicSettings settings) {
 
     private static final int FAULTS_IN_SENTENCE = 3;
 
+    /** The most headers of a queue's message. A node with a heap of 40 MiB can decode so many. */
+    private static final int QUEUE_HEADERS_MAX = 10_000;
+
     /** Why a batch is refused, and which of its records are invalid. */
     record Verdict(ErrorCode code, String sentence, List<RecordFault> records) {}
 
     /** Whether the records of the batch at {@code at} must be read, because its header is not enough to validate it. */
     boolean lookAtRecords(ByteBuffer batches, int at, long nowMillis) {
-        if (settings.cleanupPolicy().compacts()) return true;
+        if (settings.cleanupPolicy().compacts() || settings.isQueue()) return true;
         if (RecordBatch.compressionCodec(batches, at) != 0 && settings.maxDecompressedRecordBytes() < Integer.MAX_VALUE)
             return true;
         if (stampsAppendTime()) return false;
@@ -81,6 +85,8 @@ record RecordRules(TopicSettings settings) {
             for (int index = 0; index < count; index++) {
                 walk.next();
                 checkRecord(walk, index, base, compressed, nowMillis, faults);
+                if (settings.isQueue() && walk.countHeaders() > QUEUE_HEADERS_MAX)
+                    faults.add(index, "a queue's message can have at most " + QUEUE_HEADERS_MAX + " headers");
             }
         } catch (MalformedRecord malformed) {
             return cannotBeToldApart();

@@ -15,6 +15,7 @@ final class RecordWalk {
     private long timestampDelta;
     private long offsetDelta;
     private boolean hasKey;
+    private int valueAt;
 
     /** @param from where the first record begins @param end behind the last one */
     RecordWalk(ByteBuffer bytes, int from, int end) {
@@ -35,8 +36,29 @@ final class RecordWalk {
         long keyLength = varint(VARINT_BITS_MAX);
         if (keyLength < -1 || keyLength > next - at) throw MalformedRecord.INSTANCE;
         hasKey = keyLength >= 0;
+        valueAt = at + (int) Math.max(0, keyLength);
         at = next;
         sizeInBytes = next - from;
+    }
+
+    /** Parses the rest of the current record, and returns the number of its headers. */
+    long countHeaders() throws MalformedRecord {
+        int recordEnd = at;
+        at = valueAt;
+        skipPart(recordEnd, true);
+        long count = varint(VARINT_BITS_MAX);
+        for (long header = 0; header < count; header++) {
+            skipPart(recordEnd, false);
+            skipPart(recordEnd, true);
+        }
+        if (count < 0 || at != recordEnd) throw MalformedRecord.INSTANCE;
+        return count;
+    }
+
+    private void skipPart(int recordEnd, boolean isOptional) throws MalformedRecord {
+        long length = varint(VARINT_BITS_MAX);
+        if (length < (isOptional ? -1 : 0) || Math.max(0, length) > recordEnd - at) throw MalformedRecord.INSTANCE;
+        at += (int) Math.max(0, length);
     }
 
     boolean isAtEnd() {

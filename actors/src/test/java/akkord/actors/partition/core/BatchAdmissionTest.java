@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.domain.ErrorCode;
@@ -12,6 +13,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.AppendResult;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -235,6 +237,26 @@ class BatchAdmissionTest {
         refused(compacted, new TestBatch().rawRecord(new byte[] {8, 0, 0, 0, 40}), ErrorCode.INVALID_RECORD);
         refused(compacted, TestBatch.of("a").recordCount(2), ErrorCode.INVALID_RECORD);
         refused(compacted, TestBatch.of("a", "b").recordCount(1), ErrorCode.INVALID_RECORD);
+    }
+
+    @Test
+    void aQueueAdmitsOnlyRecordsThatItCanDeliver() {
+        BatchAdmission queue = admission(Map.of("akkord.queue", "name=orders"));
+        byte[] atOffsetZero = {12, 0, 0, 0, 1, 1, 0};
+        byte[] valueTooLong = {12, 0, 0, 0, 1, 40, 0};
+        byte[] headerWithoutName = {16, 0, 0, 0, 1, 1, 2, 1, 1};
+        admitted(queue, new TestBatch().rawRecord(atOffsetZero).record("k", "v"));
+        refused(queue, TestBatch.of("a", "b").rawRecord(atOffsetZero), ErrorCode.INVALID_RECORD);
+        refused(queue, new TestBatch().rawRecord(valueTooLong), ErrorCode.INVALID_RECORD);
+        refused(queue, new TestBatch().rawRecord(headerWithoutName), ErrorCode.INVALID_RECORD);
+        assertThat(queue.check(withHeaders(10_000), NOW)).isInstanceOf(Admission.Admitted.class);
+        refused(queue, withHeaders(10_001), ErrorCode.INVALID_RECORD);
+    }
+
+    private static ByteBuffer withHeaders(int count) {
+        BatchBuilder batch = new BatchBuilder(BatchCompression.NONE, 1 << 16);
+        batch.add(NOW, null, null, Collections.nCopies(count, new RecordHeader(ByteString.copyFromUtf8("h"), null)));
+        return batch.build();
     }
 
     @Test

@@ -72,9 +72,12 @@ final class LogScan {
             slice.copyTo(batches);
             AbortedBatches aborted = new AbortedBatches(log, Math.min(below, slice.endOffset()));
             BatchReader records = new BatchReader(batches.flip(), decompressedBytesMax, aborted::has, permit);
+            long next = from;
             try {
                 while (records.next()) {
-                    if (records.offset() < from || records.offset() >= below) continue;
+                    // records from before the topic became a queue were not checked, and may have wrong offsets
+                    if (records.offset() < next || records.offset() >= Math.min(below, records.nextOffset())) continue;
+                    next = records.offset() + 1;
                     if (arrivals.size() >= LogReport.ARRIVALS_MAX) return records.offset();
                     Arrival.append(arrivals, records.offset(), terms(records));
                 }
