@@ -191,6 +191,23 @@ class DurableQueuesTest {
     }
 
     @Test
+    void aRefusedMessageFailsNoOtherOfTheSameWrite() throws Exception {
+        declareForSmallMessages("crowded");
+        List<CompletionStage<Void>> confirms = IntStream.range(0, 100)
+                .mapToObj(number -> message(number == 50 ? "x".repeat(20_000) : "" + number))
+                .map(message -> queues.publish("crowded", List.of(message)))
+                .toList();
+
+        assertRefused(confirms.get(50), "MESSAGE_TOO_LARGE");
+        List<Integer> others =
+                IntStream.range(0, 100).filter(number -> number != 50).boxed().toList();
+        others.forEach(number -> await(confirms.get(number)));
+        assertThat(new Inbox(queues, "crowded", 100).accept(99))
+                .map(Integer::valueOf)
+                .isEqualTo(others);
+    }
+
+    @Test
     void aKafkaBatchThatCouldNotBeDeliveredIsRefused() throws Exception {
         declare("packed", QueueOptions.builder());
         Map<String, Object> settings = node.kafka("admin");
@@ -523,6 +540,16 @@ class DurableQueuesTest {
     private void declare(String name, QueueOptions.Builder options, String... bodies) {
         await(queues.declare(name, options.build()));
         publish(name, Stream.of(bodies).map(DurableQueuesTest::message).toArray(QueueMessage[]::new));
+    }
+
+    private void declareForSmallMessages(String name) throws Exception {
+        Map<String, String> config = new QueueConfig(name, QueueOptions.DURABLE).topicConfig();
+        config.put("max.message.bytes", "10000");
+        admin.createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(config)))
+                .all()
+                .get();
+        Eventually.holds("the node knows the queue", WITHIN, () -> await(queues.find(name))
+                .isPresent());
     }
 
     private void publish(String queue, QueueMessage... messages) {

@@ -96,11 +96,40 @@ final class QueueWriter {
     private void writeNext(StoredQueue queue) {
         List<Call> batch = takeBatch(queue.id());
         if (batch.isEmpty()) return;
-        room(queue).thenCompose(room -> write(queue, admit(queue, batch, room))).whenComplete((written, failure) -> {
-            Throwable why = failure == null || queue.existsIn(context.metadata().image()) ? failure : queue.deleted();
-            for (Call call : batch) call.complete(why == null ? null : GrpcStatuses.cause(why));
-            context.executor().execute(() -> writeNext(queue));
-        });
+        room(queue)
+                .thenCompose(room -> writeCalls(queue, admit(queue, batch, room)))
+                .whenComplete((written, failure) -> {
+                    if (failure != null) complete(queue, batch, failure);
+                    context.executor().execute(() -> writeNext(queue));
+                });
+    }
+
+    /** Completes the calls. A write that is refused because of a message is repeated in halves, so that only its call fails. */
+    private CompletionStage<Void> writeCalls(StoredQueue queue, List<Call> calls) {
+        return CompletableFuture.completedFuture(calls)
+                .thenCompose(all -> write(queue, all))
+                .handle((written, failure) -> {
+                    if (failure != null && calls.size() > 1 && isCausedByMessage(failure)) {
+                        int half = calls.size() / 2;
+                        return writeCalls(queue, calls.subList(0, half))
+                                .thenCompose(first -> writeCalls(queue, calls.subList(half, calls.size())));
+                    }
+                    complete(queue, calls, failure);
+                    return CompletableFuture.<Void>completedFuture(null);
+                })
+                .thenCompose(rest -> rest);
+    }
+
+    /** Whether the topic has refused a write for the size or content of a message. It has then stored nothing. */
+    static boolean isCausedByMessage(Throwable failure) {
+        return GrpcStatuses.cause(failure) instanceof RefusedException refused
+                && (refused.refusal().code() == ErrorCode.INVALID_RECORD
+                        || refused.refusal().code() == ErrorCode.MESSAGE_TOO_LARGE);
+    }
+
+    private void complete(StoredQueue queue, List<Call> calls, @Nullable Throwable failure) {
+        Throwable why = failure == null || queue.existsIn(context.metadata().image()) ? failure : queue.deleted();
+        for (Call call : calls) call.complete(why == null ? null : GrpcStatuses.cause(why));
     }
 
     /** How many more messages the queue accepts. Other nodes may use the same room at the same time. */
@@ -111,24 +140,28 @@ final class QueueWriter {
         return keepers.count(queue).thenApply(counts -> options.lengthMax() - counts.ready());
     }
 
-    /** Refuses the calls that do not fit, and returns the others' records. */
-    private static List<NewRecord> admit(StoredQueue queue, List<Call> batch, long room) {
-        List<NewRecord> records = new ArrayList<>(batch.size());
+    /** Refuses the calls that do not fit, and returns the others. */
+    private static List<Call> admit(StoredQueue queue, List<Call> batch, long room) {
+        List<Call> admitted = new ArrayList<>(batch.size());
+        long left = room;
         for (Call call : batch) {
-            if ((long) records.size() + call.messages.size() <= room)
-                for (QueueMessage message : call.messages) records.add(record(message));
-            else
+            if (call.messages.size() <= left) {
+                left -= call.messages.size();
+                admitted.add(call);
+            } else
                 call.complete(new RefusedException(
                         ErrorCode.POLICY_VIOLATION,
                         "the queue \"" + queue.name() + "\" is full: it takes "
                                 + queue.options().lengthMax() + " ready messages"));
         }
-        return records;
+        return admitted;
     }
 
-    private CompletionStage<Void> write(StoredQueue queue, List<NewRecord> records) {
-        if (records.isEmpty()) return CompletableFuture.completedFuture(null);
+    private CompletionStage<Void> write(StoredQueue queue, List<Call> calls) {
+        if (calls.isEmpty()) return CompletableFuture.completedFuture(null);
         if (!queue.existsIn(context.metadata().image())) throw queue.deleted();
+        List<NewRecord> records = new ArrayList<>(calls.size());
+        for (Call call : calls) for (QueueMessage message : call.messages) records.add(record(message));
         ProduceRequest request = ProduceRequest.newBuilder()
                 .setTopic(queue.topic())
                 .setPartition(0)
