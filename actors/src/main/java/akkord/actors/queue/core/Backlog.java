@@ -29,7 +29,6 @@ import java.util.TreeMap;
 final class Backlog {
 
     private static final int MARK_MAX = 1 << 30;
-    private static final int PRUNE_FROM = 1_024;
 
     private final OffsetSet open;
 
@@ -49,10 +48,9 @@ final class Backlog {
 
     private final Schedule dueTimes;
 
-    /** May have timers of finished messages, which are pruned when their number has doubled. */
+    /** May have timers of finished messages, which are pruned when they outnumber the unfinished messages. */
     private final Schedule expiryTimes;
 
-    private long pruneAt = PRUNE_FROM;
     private long dead;
 
     Backlog() {
@@ -102,11 +100,7 @@ final class Backlog {
         if (arrival.priority() > 0) Span.forEach(List.of(span), offset -> priorities.set(offset, arrival.priority()));
         if (arrival.dueMillis() > 0) delay(span, arrival.dueMillis());
         else lane(arrival.priority()).add(span);
-        if (arrival.expiresMillis() == MessageTerms.NEVER) return;
-        expiryTimes.add(arrival.expiresMillis(), span);
-        if (expiryTimes.size() < pruneAt) return;
-        expiryTimes.narrow(timer -> hasOpen(timer) ? timer : new Span(timer.first(), 0));
-        pruneAt = 2 * expiryTimes.size() + PRUNE_FROM;
+        if (arrival.expiresMillis() != MessageTerms.NEVER) expiryTimes.add(arrival.expiresMillis(), span);
     }
 
     /** A ready message becomes held. */
@@ -150,7 +144,7 @@ final class Backlog {
         expired.remove(offset);
         priorities.set(offset, 0);
         marks.set(offset, 0);
-        if (open.isEmpty()) clearTimers();
+        pruneTimers();
     }
 
     void letterCopied(long offset) {
@@ -278,7 +272,7 @@ final class Backlog {
         for (OffsetSet ofReason : letters.values()) ofReason.removeAll(offsets);
         priorities.clear(offsets);
         marks.clear(offsets);
-        if (open.isEmpty()) clearTimers();
+        pruneTimers();
     }
 
     private void delay(Span span, long dueMillis) {
@@ -286,9 +280,11 @@ final class Backlog {
         dueTimes.add(dueMillis, span);
     }
 
-    private void clearTimers() {
-        dueTimes.clear();
-        expiryTimes.clear();
+    /** A message has at most one expiry timer, so each pass removes at least half of them. */
+    private void pruneTimers() {
+        if (open.isEmpty()) dueTimes.clear();
+        if (expiryTimes.size() > 2 * open.size())
+            expiryTimes.narrow(timer -> hasOpen(timer) ? timer : new Span(timer.first(), 0));
     }
 
     private boolean hasOpen(Span span) {

@@ -92,6 +92,24 @@ class QueueCoreTest {
     }
 
     @Test
+    void theTimersOfFinishedMessagesDoNotKeepAQueueFull() {
+        core = new QueueCore(new QueueLimits(10, 4_000, 15_000, 100, 1_000), endedProcesses::contains, now);
+        core.configure(QueueOptions.DURABLE, now);
+        arrive(1, 0, 0, NEVER);
+        new Worker("holder").poll(1);
+        for (int count = 0; count < 4_000; count++) arrive(1, 0, 0, now + 86_400_000 + count);
+        assertThat(position.isFull()).isTrue();
+
+        Worker worker = new Worker("a");
+        for (long offset = 1; offset <= 4_000; offset++) {
+            worker.poll(1);
+            worker.settle(offset, Outcome.ACK);
+        }
+        arrive(1, 0, 0, NEVER);
+        assertThat(counts().ready()).isEqualTo(1);
+    }
+
+    @Test
     void aSilentConsumerKeepsItsMessagesForTheWholeLeaseUnlessItsProcessHasEnded() {
         start(QueueOptions.DURABLE);
         arrive(2, 0, 0, NEVER);
