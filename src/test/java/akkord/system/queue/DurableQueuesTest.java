@@ -191,6 +191,27 @@ class DurableQueuesTest {
     }
 
     @Test
+    void deadLettersPassAShortQueueThatRejectsPublishes() throws Exception {
+        declare("narrow", QueueOptions.builder().lengthMax(2).overflow(QueueOptions.Overflow.REJECT_PUBLISH));
+        Inbox narrow = new Inbox(queues, "narrow", 10);
+        declare("burst", QueueOptions.builder().deadLetterQueue("narrow").ttlMillis(0), "a", "b", "c");
+
+        assertThat(narrow.accept(3)).containsExactlyInAnyOrder("a", "b", "c");
+    }
+
+    @Test
+    void aDeadLetterThatIsRefusedWaitsAndLetsLaterOnesPass() throws Exception {
+        String large = "x".repeat(600_000);
+        declareForSmallMessages("strict");
+        declare("lax", QueueOptions.builder().deadLetterQueue("strict").ttlMillis(0), large, "small");
+        Inbox strict = new Inbox(queues, "strict", 10);
+        assertThat(strict.accept(1)).containsExactly("small");
+
+        set(ConfigResource.Type.TOPIC, "strict", "max.message.bytes", "1000000");
+        assertThat(strict.accept(1)).containsExactly(large);
+    }
+
+    @Test
     void aRefusedMessageFailsNoOtherOfTheSameWrite() throws Exception {
         declareForSmallMessages("crowded");
         List<CompletionStage<Void>> confirms = IntStream.range(0, 100)

@@ -15,8 +15,8 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.Incarnation;
-import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.keeper.KeeperChores.Copy;
 import akkord.protocol.queue.keeper.KeeperCommand;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
@@ -52,9 +52,6 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
     private long ticksWithoutRequest;
     private long ticksWithoutEvent;
     private long warnFromMillis;
-
-    /** The result of a copy of dead letters; {@code copied} is empty if it failed. */
-    record CopyEnded(List<Span> copied, @Nullable Throwable failure) {}
 
     PersistentQueue(Self self, QueueContext context, TopicId queue, Runnable passivate) {
         this.self = self;
@@ -123,7 +120,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
             if (message instanceof KeeperCommand.Ask ask) {
                 onAsk(ask);
                 confirms |= ask.request() instanceof KeeperRequest.Count;
-            } else if (message instanceof CopyEnded ended) onCopyEnded(ended);
+            } else if (message instanceof Copy ended) onCopyEnded(ended);
             else if (message == Reminder.DEADLINE) self.awake();
             else if (message == Reminder.IDLE_CHECK) onTick();
             else if (message == KeeperCommand.Stop.STOP) isStopping = true;
@@ -156,9 +153,9 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         else if (ticksWithoutRequest >= idleTicks && !isUnparked && (config == null || core.isIdle())) passivate.run();
     }
 
-    private void onCopyEnded(CopyEnded ended) {
-        core.lettersCopied(ended.copied, now());
-        Throwable failure = ended.failure;
+    private void onCopyEnded(Copy ended) {
+        core.lettersCopied(ended.copied(), ended.refused(), now());
+        Throwable failure = ended.failure();
         if (failure == null || config == null || core.isForgotten() || now() < warnFromMillis) return;
         warnFromMillis = now() + WARN_INTERVAL_MILLIS;
         LOG.warn(
@@ -185,8 +182,8 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         context.chores()
                 .get()
                 .thenCompose(chores -> chores.copyDeadLetters(queue, letters.reason(), letters.offsets()))
-                .whenComplete(
-                        (copied, failure) -> ref.tell(new CopyEnded(failure == null ? copied : List.of(), failure)));
+                .whenComplete((copied, failure) ->
+                        ref.tell(failure == null ? copied : new Copy(List.of(), List.of(), failure)));
     }
 
     private boolean hasProcessEnded(String process) {

@@ -6,6 +6,7 @@ import akka.persistence.typed.PersistenceId;
 import akkord.actors.gather.Gatherer;
 import akkord.actors.gather.Journaled;
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.queue.keeper.KeeperChores;
 import akkord.protocol.queue.keeper.KeeperCommand;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +21,7 @@ public final class QueueKeeper {
     private static final String PREFIX = TYPE + "|";
 
     private static final Gatherer.Kinds<KeeperCommand> KINDS =
-            new Gatherer.Kinds<>(KeeperCommand.class, Set.of(PersistentQueue.CopyEnded.class), KeeperCommand.Stop.STOP);
+            new Gatherer.Kinds<>(KeeperCommand.class, Set.of(KeeperChores.Copy.class), KeeperCommand.Stop.STOP);
 
     private QueueKeeper() {}
 

@@ -213,9 +213,10 @@ final class Backlog {
         return lowest;
     }
 
-    /** The oldest dead letters of the reason that has the oldest one. Call it only if there are some. */
-    QueueEffect.CopyLetters oldestLetters(int countMax) {
+    /** The oldest dead letters of the reason that has the oldest one. Call it only if there are some besides {@code skipped}. */
+    QueueEffect.CopyLetters oldestLetters(int countMax, OffsetSet skipped) {
         Map.Entry<DeathReason, OffsetSet> oldest = letters.entrySet().stream()
+                .map(entry -> Map.entry(entry.getKey(), without(entry.getValue(), skipped)))
                 .filter(entry -> !entry.getValue().isEmpty())
                 .min(Comparator.comparingLong(entry -> entry.getValue().first()))
                 .orElseThrow();
@@ -294,6 +295,14 @@ final class Backlog {
 
     private OffsetSet lane(int priority) {
         return ready.computeIfAbsent(priority, first -> new OffsetSet());
+    }
+
+    /** May return {@code offsets} itself. */
+    private static OffsetSet without(OffsetSet offsets, OffsetSet skipped) {
+        if (skipped.isEmpty()) return offsets;
+        OffsetSet rest = offsets.between(0, Long.MAX_VALUE);
+        rest.removeAll(skipped);
+        return rest;
     }
 
     /** Appends the lowest offsets of a set, and returns their number. */

@@ -44,6 +44,9 @@ public final class QueueCore {
     private boolean isCopying;
     private long copyFromMillis;
 
+    /** Dead letters that their queue has refused. They are tried again at a tick when no others wait. */
+    private OffsetSet refusedLetters = new OffsetSet();
+
     private record CatchingUp(long end, Consumer<KeeperReply> to) {}
 
     /** @param hasEnded whether a node's process is known to be over, so that its consumers need no lease */
@@ -100,16 +103,22 @@ public final class QueueCore {
         for (CatchingUp each : catchingUp)
             out.refuse(each.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the queue is still reading its log; try again");
         catchingUp.clear();
+        if (!isCopying && !hasLettersToCopy()) refusedLetters = new OffsetSet();
         if (state.consumers().stream().anyMatch(holder -> holder.listens)) lastUsedMillis = nowMillis;
         if (options.unusedMillis() != QueueOptions.NONE && nowMillis - lastUsedMillis >= options.unusedMillis())
             out.add(new QueueEffect.DeleteQueue());
     }
 
-    /** Reports the result of {@link QueueEffect.CopyLetters}. @param copied empty if the copy failed */
-    public void lettersCopied(List<Span> copied, long nowMillis) {
+    /**
+     * Reports the result of {@link QueueEffect.CopyLetters}. Both lists are empty if the copy failed.
+     *
+     * @param refused letters that the dead-letter queue does not accept, and that must not hold up the others
+     */
+    public void lettersCopied(List<Span> copied, List<Span> refused, long nowMillis) {
         isCopying = false;
-        if (copied.isEmpty()) copyFromMillis = nowMillis + limits.letterRetryMillis();
-        else if (!state.isForgotten()) out.emit(new LettersCopied(copied));
+        refused.forEach(refusedLetters::add);
+        if (copied.isEmpty() && refused.isEmpty()) copyFromMillis = nowMillis + limits.letterRetryMillis();
+        if (!copied.isEmpty() && !state.isForgotten()) out.emit(new LettersCopied(copied));
     }
 
     /** Asks for a snapshot. */
@@ -127,7 +136,7 @@ public final class QueueCore {
         });
         if (hasLettersToCopy() && nowMillis >= copyFromMillis) {
             isCopying = true;
-            out.add(state.backlog().oldestLetters(limits.lettersPerCopyMax()));
+            out.add(state.backlog().oldestLetters(limits.lettersPerCopyMax(), refusedLetters));
         }
         return out.drain();
     }
@@ -141,6 +150,7 @@ public final class QueueCore {
     public boolean isIdle() {
         return state.isForgotten()
                 || (state.consumers().isEmpty()
+                        && state.backlog().letterCount() == 0
                         && !isCopying
                         && nextDeadlineMillis() == Long.MAX_VALUE
                         && options.unusedMillis() == QueueOptions.NONE);
@@ -240,7 +250,7 @@ public final class QueueCore {
     }
 
     private boolean hasLettersToCopy() {
-        return !isCopying && state.backlog().letterCount() > 0;
+        return !isCopying && state.backlog().letterCount() > refusedLetters.size();
     }
 
     private boolean isFull() {

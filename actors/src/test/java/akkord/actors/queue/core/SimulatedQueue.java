@@ -180,10 +180,12 @@ final class SimulatedQueue {
             if (effect instanceof QueueEffect.Answer answer) answer.to().accept(answer.reply());
             else if (effect instanceof QueueEffect.CopyLetters copy)
                 later(() -> {
-                    List<Span> copied = copy.offsets()
-                            .subList(0, random.nextInt(copy.offsets().size() + 1));
+                    List<Span> asked = copy.offsets();
+                    List<Span> copied = asked.subList(0, random.nextInt(asked.size() + 1));
+                    List<Span> refused =
+                            random.nextInt(8) == 0 ? asked.subList(copied.size(), asked.size()) : List.of();
                     Span.forEach(copied, facts::letterWritten);
-                    asking.lettersCopied(copied, keeperNow());
+                    asking.lettersCopied(copied, refused, keeperNow());
                 });
         }
     }

@@ -11,15 +11,20 @@ import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueMessage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Copies dead letters and deletes unused queues, for the keepers on this node. */
 record Chores(DurableContext context, QueueCatalog catalog, MessageReader reader, QueueWriter writer)
         implements KeeperChores {
 
     @Override
-    public CompletionStage<List<Span>> copyDeadLetters(TopicId id, DeathReason reason, List<Span> offsets) {
+    public CompletionStage<Copy> copyDeadLetters(TopicId id, DeathReason reason, List<Span> offsets) {
         StoredQueue queue = context.metadata()
                 .image()
                 .topic(id)
@@ -30,8 +35,7 @@ record Chores(DurableContext context, QueueCatalog catalog, MessageReader reader
         Span.forEach(offsets, offset -> wanted.add(new Offer(offset, 1, 0)));
         MemoryAccount memory = context.memory().open(Pool.QUEUE_MESSAGES);
         return reader.read(queue, wanted, memory)
-                .thenCompose(read -> writer.append(target, letters(read.of(wanted), queue, reason, target))
-                        .thenApply(written -> spans(wanted.subList(0, read.covered()))))
+                .thenCompose(read -> write(read, wanted, queue, reason, target))
                 .whenComplete((copied, failure) -> memory.close());
     }
 
@@ -40,20 +44,38 @@ record Chores(DurableContext context, QueueCatalog catalog, MessageReader reader
         return catalog.delete(queue);
     }
 
-    private static List<QueueMessage> letters(
-            List<QueueDelivery> dead, StoredQueue queue, DeathReason reason, StoredQueue target) {
+    /** Each letter is a call of its own, so that those that fit a short queue are written, and a refused one fails no other. */
+    private CompletionStage<Copy> write(
+            MessageReader.Read read, List<Offer> wanted, StoredQueue queue, DeathReason reason, StoredQueue target) {
         long now = System.currentTimeMillis();
-        return dead.stream()
-                .map(QueueDelivery::message)
-                .flatMap(message -> Deaths.letter(message.headers(), queue.name(), reason, target.name(), now)
-                        .map(headers -> new QueueMessage(message.key(), message.body(), headers))
-                        .stream())
-                .toList();
+        Map<Long, CompletableFuture<@Nullable Throwable>> failures = new LinkedHashMap<>();
+        for (Offer offer : wanted.subList(0, read.covered())) {
+            List<QueueMessage> letter = Optional.ofNullable(read.messages().get(offer.first()))
+                    .map(QueueDelivery::message)
+                    .flatMap(message -> Deaths.letter(message.headers(), queue.name(), reason, target.name(), now)
+                            .map(headers -> new QueueMessage(message.key(), message.body(), headers)))
+                    .stream()
+                    .toList();
+            failures.put(
+                    offer.first(),
+                    writer.append(target, letter)
+                            .<@Nullable Throwable>handle((written, failure) -> failure)
+                            .toCompletableFuture());
+        }
+        return CompletableFuture.allOf(failures.values().toArray(CompletableFuture[]::new))
+                .thenApply(all -> result(failures));
     }
 
-    private static List<Span> spans(List<Offer> offers) {
-        List<Span> spans = new ArrayList<>();
-        for (Offer offer : offers) Span.append(spans, offer.first());
-        return spans;
+    private static Copy result(Map<Long, CompletableFuture<@Nullable Throwable>> failures) {
+        List<Span> copied = new ArrayList<>();
+        List<Span> refused = new ArrayList<>();
+        Throwable firstFailure = null;
+        for (var letter : failures.entrySet()) {
+            Throwable failure = letter.getValue().join();
+            if (failure == null) Span.append(copied, letter.getKey());
+            else if (QueueWriter.isCausedByMessage(failure)) Span.append(refused, letter.getKey());
+            if (firstFailure == null) firstFailure = failure;
+        }
+        return new Copy(copied, refused, firstFailure);
     }
 }
