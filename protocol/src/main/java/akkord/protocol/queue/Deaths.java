@@ -16,6 +16,9 @@ public final class Deaths {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int DEATHS_MAX = 32;
 
+    /** More than {@link #DEATHS_MAX} entries take. Any producer can set the header, and parsing takes about 50 times its size. */
+    private static final int HEADER_CHARS_MAX = 64 << 10;
+
     /** A dead letter is due at once, and does not expire by the terms that it had. */
     private static final Set<String> REPLACED = Set.of(
             MessageHeaders.DEATHS,
@@ -29,12 +32,14 @@ public final class Deaths {
 
     private Deaths() {}
 
-    /** Latest first. Empty if the header is missing or malformed. */
+    /** Latest first. Empty if the header is missing, malformed or too long. */
     public static List<Death> of(List<RecordHeader> headers) {
         List<Death> deaths = new ArrayList<>();
+        String json = MessageHeaders.text(headers, MessageHeaders.DEATHS)
+                .filter(text -> text.length() <= HEADER_CHARS_MAX)
+                .orElse("[]");
         try {
-            for (JsonNode each : JSON.readTree(
-                    MessageHeaders.text(headers, MessageHeaders.DEATHS).orElse("[]")))
+            for (JsonNode each : JSON.readTree(json))
                 deaths.add(new Death(
                         each.path("queue").asText(),
                         each.path("reason").asText(),

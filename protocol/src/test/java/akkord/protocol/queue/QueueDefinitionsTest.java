@@ -81,6 +81,14 @@ class QueueDefinitionsTest {
     }
 
     @Test
+    void aProducersOversizedHistoryOfDeathsIsIgnored() {
+        RecordHeader oversized = MessageHeaders.of(MessageHeaders.DEATHS, "[" + "{},".repeat(30_000) + "{}]");
+        assertThat(Deaths.of(Deaths.letter(List.of(oversized), "a", DeathReason.EXPIRED, "b", 1)
+                        .orElseThrow()))
+                .containsExactly(new Deaths.Death("a", "expired", 1, 1));
+    }
+
+    @Test
     void headerTypesSurviveAnyName() {
         Map<String, String> types = Map.of("a&b=c", "int", "größe", "double");
         assertThat(HeaderTypes.of(List.of(HeaderTypes.header(types)))).isEqualTo(types);
