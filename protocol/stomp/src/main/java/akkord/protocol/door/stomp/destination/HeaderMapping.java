@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,12 @@ public final class HeaderMapping {
     public static final String TIMESTAMP = "akkord-timestamp";
     public static final String DELIVERY_COUNT = "x-delivery-count";
 
+    /** The number of a record's headers, counting its key, that did not fit into the frame. */
+    private static final String OMITTED = "akkord-omitted-headers";
+
+    /** Of the names and values in a MESSAGE frame, before encoding. Encoding takes about ten times their size. */
+    private static final int FRAME_HEADER_BYTES_MAX = 256 << 10;
+
     /** These describe a frame, not its message. They are not stored, and a stored header cannot replace them. */
     private static final Set<String> OF_FRAME = Set.of(
             "destination",
@@ -33,6 +40,7 @@ public final class HeaderMapping {
             "ack",
             "redelivered",
             DELIVERY_COUNT,
+            OMITTED,
             KEY,
             PARTITION,
             OFFSET,
@@ -81,13 +89,22 @@ public final class HeaderMapping {
      */
     public static Map<String, String> toFrame(@Nullable ByteString key, List<RecordHeader> stored) {
         Map<String, String> headers = new LinkedHashMap<>();
+        int room = FRAME_HEADER_BYTES_MAX;
+        int omitted = 0;
         for (RecordHeader header : stored) {
-            ByteString value = header.value();
+            ByteString value = Objects.requireNonNullElse(header.value(), ByteString.EMPTY);
+            int bytes = header.name().size() + value.size();
+            if (bytes > room) {
+                omitted++;
+                continue;
+            }
+            room -= bytes;
             String name = header.name().toStringUtf8();
-            if (!name.isEmpty() && name.indexOf(0) < 0 && !OF_FRAME.contains(name))
-                put(headers, name, value == null ? ByteString.EMPTY : value);
+            if (!name.isEmpty() && name.indexOf(0) < 0 && !OF_FRAME.contains(name)) put(headers, name, value);
         }
-        if (key != null) put(headers, KEY, key);
+        if (key != null && key.size() > room) omitted++;
+        else if (key != null) put(headers, KEY, key);
+        if (omitted > 0) headers.put(OMITTED, Integer.toString(omitted));
         return headers;
     }
 
