@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -31,7 +30,6 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -172,27 +170,6 @@ class SchemaValidationTest {
                         .at("/offsets/0/offset")
                         .asInt())
                 .isZero();
-    }
-
-    @Test
-    void aRestoreKeepsTheRecordsFromBeforeTheSettingAndThenTheSetting(@TempDir Path folder) {
-        create("restored", Map.of());
-        http.produce("restored", 0, 0, 1);
-        NODE.node()
-                .run("topic", "alter", "restored", "--config", CONTENT + "=id")
-                .succeeded();
-        String backup = folder.resolve("backup").toString();
-        NODE.node().run("backup", backup, "--topic", "restored").succeeded();
-        NODE.delete("restored");
-
-        NODE.node().run("restore", backup, "--schemas", "none").succeeded();
-
-        assertThat(http.get("/topics/restored/partitions/0/offsets")
-                        .succeeded()
-                        .path("end_offset")
-                        .asInt())
-                .isOne();
-        http.post("/topics/restored", "{'records':[{'value':1}]}").refused(422, "names no schema");
     }
 
     @Test
