@@ -37,6 +37,9 @@ public record TopicSettings(
         Tiering tiering,
         boolean isQueue) {
 
+    /** The setting that defines a queue. */
+    public static final String QUEUE_KEY = "akkord.queue";
+
     /** For a topic that is neither tiered nor a queue. */
     public TopicSettings(
             int segmentBytes,

@@ -1,6 +1,5 @@
 package akkord.protocol.config;
 
-import akkord.protocol.queue.QueueConfig;
 import java.util.List;
 import java.util.Map;
 
@@ -41,7 +40,7 @@ final class TopicSettingsReader {
                 flag("preallocate"),
                 compaction(),
                 tiering(),
-                overrides.containsKey(QueueConfig.KEY));
+                overrides.containsKey(TopicSettings.QUEUE_KEY));
     }
 
     private TopicSettings.Tiering tiering() {

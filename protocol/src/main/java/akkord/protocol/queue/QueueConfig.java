@@ -1,5 +1,6 @@
 package akkord.protocol.queue;
 
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.MetadataImage;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  */
 public record QueueConfig(String name, QueueOptions options) {
 
-    public static final String KEY = "akkord.queue";
+    public static final String KEY = TopicSettings.QUEUE_KEY;
 
     /** The topic settings that keep a message until it is settled, and that date it by the leader's clock. */
     public static final Map<String, String> REQUIRED = Map.of(
