@@ -92,6 +92,8 @@ class HttpRightsTest {
             "{'topics':[{'name':'payroll'}]}",
             "/console/api/QueueAdmin/Measure",
             "{'names':['payroll']}",
+            "/sql",
+            "{'statement':'SELECT * FROM payroll'}",
             "/console/api/Topics/Delete",
             "{'name':'payroll'}",
             "/console/api/Producer/Produce",

@@ -210,22 +210,22 @@ class SchemaValidationTest {
 
     @Test
     void aConsumerGetsAllRecordsThatDecodeToMoreThanAResponseAndOthersAsBase64() {
-        String name = "n".repeat(2000);
+        String name = "n".repeat(500);
         int id = register(
                 "expanding-value",
                 "AVRO",
                 "{'type':'record','name':'R','fields':[{'name':'" + name + "','type':'boolean'}]}");
         String good = "{'value':'" + Base64.getEncoder().encodeToString(framed(id, "01")) + "'},";
         http.with("Content-Type", "application/vnd.kafka.binary.v2+json")
-                .post("/topics/expanding/partitions/0", "{'records':[" + good.repeat(1200) + "{'value':'/w=='}]}")
+                .post("/topics/expanding/partitions/0", "{'records':[" + good.repeat(4800) + "{'value':'/w=='}]}")
                 .succeeded();
         try (RestConsumer consumer =
                 RestConsumer.of(http, "expanding", "'format':'avro'").subscribe("expanding")) {
-            List<JsonNode> read = poll(consumer, 1201);
-            assertThat(read).map(record -> record.get("offset").asInt()).isEqualTo(Http.numbers(0, 1201));
-            assertThat(read.subList(0, 1200))
+            List<JsonNode> read = poll(consumer, 4801);
+            assertThat(read).map(record -> record.get("offset").asInt()).isEqualTo(Http.numbers(0, 4801));
+            assertThat(read.subList(0, 4800))
                     .allMatch(record -> record.get("value").path(name).asBoolean());
-            assertThat(read.get(1200).path("value_encoding").asText()).isEqualTo("base64");
+            assertThat(read.get(4800).path("value_encoding").asText()).isEqualTo("base64");
         }
     }
 
