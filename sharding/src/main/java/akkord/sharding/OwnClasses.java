@@ -6,12 +6,15 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
 /**
- * Loads every class of the program without initializing it. A single node uses only some of them. The others
+ * Loads every class of the node without initializing it. A single node uses only some of them. The others
  * (following, failover) would otherwise be read from the jars at the moment when other nodes wait for this one.
  */
 final class OwnClasses {
 
     private static final String JAR_PREFIX = "akkord-";
+    /** Its classes run in the SQL engine's process, and need DuckDB, which is not on the node's class path. */
+    private static final String ENGINE_JAR_PREFIX = "akkord-protocol-engine-";
+
     private static final String CLASS_SUFFIX = ".class";
 
     private OwnClasses() {}
@@ -21,7 +24,8 @@ final class OwnClasses {
         int count = 0;
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
             File jar = new File(entry);
-            if (jar.isFile() && jar.getName().startsWith(JAR_PREFIX)) count += load(jar);
+            boolean isOwn = jar.getName().startsWith(JAR_PREFIX) && !jar.getName().startsWith(ENGINE_JAR_PREFIX);
+            if (isOwn && jar.isFile()) count += load(jar);
         }
         return count;
     }
