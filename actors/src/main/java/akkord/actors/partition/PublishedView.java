@@ -24,12 +24,18 @@ final class PublishedView {
             TopicPartition partition, PartitionRegistry registry, ActorRef<PartitionMessage> self, ReplicaCore core) {
         this.partition = partition;
         this.registry = registry;
-        this.handle = new PartitionHandle(self, view(core, 0, TopicId.ZERO, null), registry);
+        this.handle = new PartitionHandle(self, view(core, 0, TopicId.ZERO, null, false), registry);
     }
 
-    /** @param log null while it is closed */
-    void publish(ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable LogReader log) {
-        handle.publish(view(core, lastStableOffset, topicId, log), core.state().highWatermarkToKeep());
+    /**
+     * @param log null while it is closed
+     * @param awaitsCatalog see {@link ReplicaTier#awaitsCatalog}; the view then shows a follower, so that clients retry
+     */
+    void publish(
+            ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable LogReader log, boolean awaitsCatalog) {
+        handle.publish(
+                view(core, lastStableOffset, topicId, log, awaitsCatalog),
+                core.state().highWatermarkToKeep());
     }
 
     /** Returns whether the progress of all replicas has changed. */
@@ -42,13 +48,14 @@ final class PublishedView {
         return handle;
     }
 
-    private PartitionView view(ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable LogReader log) {
+    private PartitionView view(
+            ReplicaCore core, long lastStableOffset, TopicId topicId, @Nullable LogReader log, boolean awaitsCatalog) {
         ReplicaState state = core.state();
         if (state.leads()) lastLedEpoch = state.leaderEpoch();
         return new PartitionView(
                 partition,
                 topicId,
-                state.role(),
+                awaitsCatalog ? PartitionView.Role.FOLLOWER : state.role(),
                 state.leader(),
                 state.leaderEpoch(),
                 lastLedEpoch,

@@ -23,6 +23,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metrics.TopicTraffic;
+import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.time.SteadyTime;
 import java.util.List;
@@ -145,8 +146,13 @@ final class Replica {
 
     void publish() {
         TopicId topicId = assignment.topicId();
+        LogReader reader = tier.reader(core.state(), topicId, view.partition(), log.get());
         view.publish(
-                core, lastStableOffset(), topicId, tier.reader(core.state(), topicId, view.partition(), log.get()));
+                core,
+                lastStableOffset(),
+                topicId,
+                reader,
+                tier.awaitsCatalog(core.state().logEndOffset()));
         tier.published();
     }
 

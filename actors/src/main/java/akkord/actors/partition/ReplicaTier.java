@@ -58,6 +58,15 @@ final class ReplicaTier {
         return term;
     }
 
+    /**
+     * Whether the replica leads with an empty log and has not loaded the catalog, unless the partition is new. The store may hold
+     * records that the disks have lost. A write at offset 0 would replace them, and readers would take the empty log for a
+     * truncation, so the leader serves neither.
+     */
+    boolean awaitsCatalog(long logEndOffset) {
+        return term != null && logEndOffset == 0 && term.leaderEpoch > 0 && !term.log.isLoaded();
+    }
+
     /** The log to publish in the next view. Ends the term when leadership, the log or tiering has ended. */
     @Nullable
     LogReader reader(ReplicaState state, TopicId topicId, LocalPartition partition, @Nullable ReplicaLog log) {

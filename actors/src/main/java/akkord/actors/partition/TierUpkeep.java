@@ -37,17 +37,10 @@ final class TierUpkeep {
         this.log = log;
     }
 
-    /**
-     * Refuses writes to an empty log until the catalog is loaded, unless the partition is new. The store may hold the records that
-     * the disks have lost, and a write at offset 0 would replace them.
-     */
+    /** See {@link ReplicaTier#awaitsCatalog}. */
     @Nullable
     Refusal refusalOfWrite() {
-        ReplicaTier.Term term = replica.tier.term();
-        if (term == null
-                || log.logEndOffset() > 0
-                || term.leaderEpoch() == 0
-                || term.log().isLoaded()) return null;
+        if (!replica.tier.awaitsCatalog(log.logEndOffset())) return null;
         return new Refusal(
                 ErrorCode.NOT_LEADER_OR_FOLLOWER, replica.partition + " is loading its list of remote segments; retry");
     }

@@ -193,6 +193,24 @@ class TieredReplicasTest {
         assertThat(epochs(1)).containsExactly(1, 1, 3, 3, 3, 3, 3);
     }
 
+    /** Readers would take the empty log for a truncation, and read the whole history again. */
+    @Test
+    void aLeaderThatHasLostItsDiskServesNoReaderUntilItContinuesAfterTheStore() throws Exception {
+        cluster.stop(1);
+        journalIsAway = true;
+        cluster.start(2, "-empty");
+        cluster.lead(2, List.of(2), BOTH);
+        int epoch = cluster.decided().leaderEpoch();
+
+        assertThat(cluster.awaitView(2, view -> view.leaderEpoch() == epoch).role())
+                .isNotEqualTo(PartitionView.Role.LEADER);
+
+        journalIsAway = false;
+        assertThat(cluster.awaitView(2, view -> view.role() == PartitionView.Role.LEADER)
+                        .highWatermark())
+                .isEqualTo(5);
+    }
+
     @Test
     void recordsAreDeletedOnlyWhenTheJournalHasTheNewStart() throws Exception {
         journalIsAway = true;
