@@ -32,6 +32,10 @@ final class PartitionTiering {
     private final TierKey key;
     private final PartitionObjects objects;
     private final TierCore core;
+    private final long beganMillis;
+    /** Up to when earlier leaders knew the store to be complete; -1 until it is read. Only the store's tasks use it. */
+    private volatile long inheritedMillis = -1;
+
     private boolean journalFails;
 
     /** Since when closed segments have waited without any upload succeeding; -1 while none waits. */
@@ -43,6 +47,7 @@ final class PartitionTiering {
         this.leader = leader;
         this.key = key;
         this.objects = new PartitionObjects(context.store(), key, context.settings());
+        this.beganMillis = context.clock().millis();
         this.core = new TierCore(context.settings().times());
     }
 
@@ -168,10 +173,20 @@ final class PartitionTiering {
     private TierEvent tidy(TierEffect.Tidy tidy) throws IOException {
         TopicImage topic = context.metadata().image().topic(key.topic()).orElse(null);
         if (topic == null) return new TierEvent.StoreFailed();
-        objects.writeManifest(tidy.catalog(), Manifest.of(topic, tidy.catalog(), tidy.completeUntilMillis()));
+        objects.writeManifest(tidy.catalog(), Manifest.of(topic, tidy.catalog(), completeUntilMillis(tidy)));
         if (tidy.sweeps())
             node.counts().succeeded(TierCounts.Operation.DELETE, key.topic(), objects.sweep(tidy.catalog()), 0);
         if (leader.log().tiers().lagSegments() == 0) leader.log().uploadEnded("");
         return new TierEvent.Tidied();
+    }
+
+    /**
+     * A new leader does not know when the records that wait for their upload were appended, so it keeps the time of the previous
+     * manifest. A deposed leader's manifest says nothing about this leader's records.
+     */
+    private long completeUntilMillis(TierEffect.Tidy tidy) throws IOException {
+        if (tidy.completeUntilMillis() >= beganMillis) return tidy.completeUntilMillis();
+        if (inheritedMillis < 0) inheritedMillis = Math.min(beganMillis, objects.completeUntilMillis(tidy.catalog()));
+        return Math.max(inheritedMillis, tidy.completeUntilMillis());
     }
 }

@@ -16,6 +16,7 @@ import akkord.actors.tier.Catalogs;
 import akkord.actors.tier.NodeTiers;
 import akkord.actors.tier.TierContext;
 import akkord.persistence.store.FolderStore;
+import akkord.persistence.tier.Manifest;
 import akkord.persistence.tier.TierSettings;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.config.LiveSettings;
@@ -30,8 +31,10 @@ import akkord.protocol.partition.PartitionCommand.DeleteRecords;
 import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.time.SteadyTime;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +42,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -209,6 +213,40 @@ class TieredReplicasTest {
         assertThat(cluster.awaitView(2, view -> view.role() == PartitionView.Role.LEADER)
                         .highWatermark())
                 .isEqualTo(5);
+    }
+
+    /** A restore aborts all transactions that were committed after that time. */
+    @Test
+    void aNewLeaderKeepsTheTimeUpToWhichTheStoreIsComplete() throws Exception {
+        long complete = System.currentTimeMillis();
+        cluster.node(1).replica(PARTITION).tell(new DeleteRecords(6, SteadyTime.millis() + 200, result -> {}));
+        cluster.awaitView(1, view -> view.logStartOffset() == 6);
+        String before = journal.createTestProbe().awaitAssert(PATIENCE, () -> {
+            String manifest = latestManifest();
+            assertThat(manifest(manifest).startOffset()).isEqualTo(6);
+            return manifest;
+        });
+        append(1, 1);
+
+        lead(1, List.of(1));
+
+        String after = journal.createTestProbe().awaitAssert(PATIENCE, () -> {
+            assertThat(latestManifest()).isGreaterThan(before);
+            return latestManifest();
+        });
+        assertThat(manifest(after).completeUntilMillis()).isGreaterThanOrEqualTo(complete);
+    }
+
+    private String latestManifest() throws IOException {
+        TreeSet<String> manifests = new TreeSet<>();
+        new FolderStore(folder.resolve("store"), "").list("", key -> {
+            if (key.endsWith(".json")) manifests.add(key);
+        });
+        return manifests.last();
+    }
+
+    private Manifest manifest(String key) throws IOException {
+        return new ObjectMapper().readValue(folder.resolve("store").resolve(key).toFile(), Manifest.class);
     }
 
     @Test

@@ -70,6 +70,26 @@ public record PartitionObjects(ObjectStore store, TierKey key, TierSettings sett
         return SegmentTrailer.fetch(store, key, segment).producers();
     }
 
+    /**
+     * The {@link Manifest#completeUntilMillis} of the latest manifest. 0 if there is no readable one, or if an unclean election has
+     * dropped its last segment from {@code catalog}.
+     */
+    public long completeUntilMillis(Catalog catalog) throws IOException {
+        try {
+            Manifest latest = Manifest.fetchLatest(store, key);
+            if (latest == null) return 0;
+            RemoteSegment last = latest.lastSegment();
+            boolean isValid = last == null
+                    || last.endOffset() <= catalog.startOffset()
+                    || catalog.segments().contains(last.baseOffset(), last.id());
+            return isValid ? latest.completeUntilMillis() : 0;
+        } catch (StoreException failed) {
+            if (failed.kind() != StoreException.Kind.BAD_OBJECT) throw failed;
+            LogFiles.LOG.warn("the next manifest replaces an unreadable one: {}", failed.getMessage());
+            return 0;
+        }
+    }
+
     /** Each version of the catalog has its own manifest and the highest counts, so a deposed leader cannot overwrite it. */
     public void writeManifest(Catalog catalog, Manifest manifest) throws IOException {
         store.put(key.manifest(catalog.version()), Content.of(manifest.encode()));
