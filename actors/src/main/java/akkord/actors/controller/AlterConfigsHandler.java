@@ -122,7 +122,7 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             QueueTopics.check(state, name, topic.partitions().size(), settings);
             RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());
             refuseIfInvalid(TieredTopics.validate(topic.config(), settings, rules.settings()));
-            if (TieredTopics.isEnabled(settings))
+            if (TieredTopics.isEnabled(settings) && !topic.isTiered())
                 refuseIfInvalid(Feature.TIERED_STORAGE.refusalAt(state.featureLevel()));
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;

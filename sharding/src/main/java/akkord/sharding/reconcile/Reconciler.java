@@ -1,7 +1,9 @@
 package akkord.sharding.reconcile;
 
 import akkord.protocol.config.LiveSettings;
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
@@ -148,7 +150,7 @@ final class Reconciler {
         Map<String, String> defaults = Map.of(MIN_IN_SYNC, minInSync(image));
         for (TopicImage topic : image.topics().values()) {
             List<PartitionImage> partitions = topic.partitions();
-            Map<String, String> config = over(defaults, topic.config());
+            Map<String, String> config = over(defaults, configInEffect(topic, image));
             for (int number = 0; number < partitions.size(); number++) {
                 PartitionImage partition = partitions.get(number);
                 if (!partition.replicas().contains(nodeId)) continue;
@@ -168,6 +170,14 @@ final class Reconciler {
         Map<String, String> ofAll = image.nodeConfig().getOrDefault(LiveSettings.ALL_NODES, Map.of());
         String otherwise = ofAll.getOrDefault(MIN_IN_SYNC, Integer.toString(minInSync));
         return image.nodeConfig().getOrDefault(nodeId, Map.of()).getOrDefault(MIN_IN_SYNC, otherwise);
+    }
+
+    /** Earlier versions accepted {@code remote.storage.enable} and ignored it. It takes effect with its feature level. */
+    private static Map<String, String> configInEffect(TopicImage topic, MetadataImage image) {
+        if (!topic.isTiered() || image.allows(Feature.TIERED_STORAGE)) return topic.config();
+        Map<String, String> untiered = new HashMap<>(topic.config());
+        untiered.remove(TieredTopics.ENABLE);
+        return untiered;
     }
 
     private static Map<String, String> over(Map<String, String> defaults, Map<String, String> config) {
