@@ -17,9 +17,14 @@ public final class TieredTopics {
 
     private TieredTopics() {}
 
-    /** @param config the topic's own settings; a node has no default for this one */
+    /**
+     * False for a compacted topic, on which earlier versions accepted the setting.
+     *
+     * @param config the topic's own settings; a node has no default for this one
+     */
     public static boolean isEnabled(Map<String, String> config) {
-        return isTrue(config, ENABLE);
+        return isTrue(config, ENABLE)
+                && !config.getOrDefault("cleanup.policy", "").contains("compact");
     }
 
     private static boolean isTrue(Map<String, String> config, String name) {
@@ -39,7 +44,7 @@ public final class TieredTopics {
 
     private static Optional<String> problem(
             Map<String, String> before, Map<String, String> after, BrokerSettings node) {
-        if (!isEnabled(after))
+        if (!isTrue(after, ENABLE))
             return isEnabled(before) && !isTrue(after, DELETE_ON_DISABLE)
                     ? Optional.of("switching " + ENABLE
                             + " off deletes the topic's records in the object store: confirm that with "

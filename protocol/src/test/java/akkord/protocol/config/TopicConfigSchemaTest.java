@@ -13,6 +13,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicConfigSchemaTest {
 
+    /** Earlier versions accepted both settings together. */
+    @Test
+    void aCompactedTopicThatAsksForTieringStaysCompacted() {
+        Map<String, String> both = Map.of("cleanup.policy", "compact", "remote.storage.enable", "true");
+
+        TopicSettings settings = TopicConfigSchema.resolve(both, BrokerSettings.DEFAULTS);
+
+        assertThat(settings.cleanupPolicy().compacts()).isTrue();
+        assertThat(settings.tiering().enabled()).isFalse();
+        assertThat(TieredTopics.validate(both, Map.of("cleanup.policy", "compact"), BrokerSettings.DEFAULTS))
+                .isEmpty();
+        assertThat(TieredTopics.validate(Map.of(), both, BrokerSettings.DEFAULTS))
+                .isPresent();
+    }
+
     @Test
     void withoutOverridesATopicHasTheNodesDefaults() {
         TopicSettings settings = TopicConfigSchema.resolve(Map.of(), BrokerSettings.DEFAULTS);
