@@ -13,6 +13,12 @@ public final class TopicName {
     /** The internal topic of named live queries. Its records say with whose rights a query runs, so no ACL opens it. */
     public static final String LIVE_QUERIES = "__live_queries";
 
+    /** MQTT's sessions, routes and rules. It has one partition, whose order decides who owns a client id. */
+    public static final String MQTT_STATE = "__mqtt_state";
+
+    /** The retained messages of all MQTT topics. */
+    public static final String MQTT_RETAINED = "__mqtt_retained";
+
     private TopicName() {}
 
     /** Why {@code name} is no topic name: INVALID_TOPIC_EXCEPTION. */

@@ -1,5 +1,6 @@
 package akkord.sharding.backup;
 
+import java.util.List;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.RecordHeader;
@@ -25,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordReplay implements AutoCloseable {
 
+    interface Visitor {
+        void visit(long offset, NewRecord record, int codec) throws IOException, InterruptedException;
+    }
+
+    private static final int NO_COMPRESSION = 0;
+
     /** The request size limit, well below the smallest segment size. A larger record is sent alone. */
     private static final int REQUEST_BYTES = 256 << 10;
 
@@ -49,6 +56,20 @@ final class RecordReplay implements AutoCloseable {
 
     void write(BackupTopic topic, BackupPartition partition, OffsetTranslation offsets)
             throws IOException, InterruptedException {
+        request.setTopic(topic.getName()).setPartition(partition.getPartition());
+        read(topic, partition, (offset, record, codec) -> add(record, codec, offsets.next(offset)));
+        send();
+    }
+
+    /** Writes these records instead of those of the backup. */
+    void write(String topic, int partition, List<NewRecord> records) throws IOException, InterruptedException {
+        request.setTopic(topic).setPartition(partition);
+        for (int offset = 0; offset < records.size(); offset++) add(records.get(offset), NO_COMPRESSION, offset);
+        send();
+    }
+
+    /** Visits the records to restore, with their former offsets. */
+    void read(BackupTopic topic, BackupPartition partition, Visitor visitor) throws IOException, InterruptedException {
         if (partition.getBytes() == 0) return;
         Path path = folder.file(topic, partition);
         UncommittedBatches uncommitted = new UncommittedBatches();
@@ -56,17 +77,15 @@ final class RecordReplay implements AutoCloseable {
             while (file.hasNext()) uncommitted.add(file.next());
         }
         LongPredicate unsettled = BackedUpQueues.unsettled(topic);
-        request.setTopic(topic.getName()).setPartition(partition.getPartition());
         try (BatchFile file = new BatchFile(path, partition.getBytes())) {
             while (file.hasNext()) {
                 ByteBuffer batch = file.next();
                 BatchReader records = new BatchReader(batch, DECOMPRESSED_BYTES_MAX, uncommitted);
                 while (records.next())
                     if (records.offset() >= partition.getStartOffset() && unsettled.test(records.offset()))
-                        add(record(records), RecordBatch.compressionCodec(batch, 0), offsets.next(records.offset()));
+                        visitor.visit(records.offset(), record(records), RecordBatch.compressionCodec(batch, 0));
             }
         }
-        send();
     }
 
     private static NewRecord record(BatchReader records) throws IOException {

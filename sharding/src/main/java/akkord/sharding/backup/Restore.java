@@ -1,5 +1,6 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
@@ -57,6 +58,7 @@ public final class Restore {
     private final BackupFolder folder;
     private final BackupContents contents;
     private final Map<TopicPartition, OffsetTranslation> translations = new HashMap<>();
+    private final Map<String, TopicId> newIds = new HashMap<>();
 
     /** @param contents from {@link BackupFolder#verified}, with the desired replication factors and settings */
     public Restore(AkkordClient node, BackupFolder folder, BackupContents contents) {
@@ -129,13 +131,16 @@ public final class Restore {
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
-                node.call(Methods.CREATE_TOPIC, whileFilled(topic));
+                String id = node.call(Methods.CREATE_TOPIC, whileFilled(topic)).getTopic().getId();
                 created.add(topic.getName());
+                newIds.put(topic.getName(), TopicId.parse(id));
             }
             fill(listener);
             for (BackupGroup group : contents.getGroupsList()) restore(group);
-            for (BackupTopic topic : contents.getTopicsList()) if (!BackedUpQueues.isQueue(topic)) configure(topic);
+            for (BackupTopic topic : contents.getTopicsList()) if (!BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic)) configure(topic);
             for (BackupTopic queue : BackedUpQueues.inStartOrder(contents.getTopicsList())) configure(queue);
+            // nodes begin to serve MQTT when its state topic is compacted, and then need the other topics and queues
+            for (BackupTopic topic : contents.getTopicsList()) if (MqttStateRestore.isState(topic)) configure(topic);
         } catch (IOException | ServerRefusedException failed) {
             if (created.isEmpty()) throw failed;
             // the topics are not deleted here, because a producer may have written to them
@@ -189,12 +194,21 @@ public final class Restore {
                 translation(offset.getTopic(), offset.getPartition()).want(offset.getOffset());
         Set<String> renumbered = new TreeSet<>();
         try (RecordReplay replay = new RecordReplay(node, folder, listener)) {
+            MqttStateRestore mqtt = null;
             for (BackupTopic topic : contents.getTopicsList())
+                if (MqttStateRestore.isState(topic)) {
+                    mqtt = new MqttStateRestore(contents, newIds, this::translation);
+                    mqtt.read(replay, topic);
+                }
+            for (BackupTopic topic : contents.getTopicsList()) {
+                if (MqttStateRestore.isState(topic)) continue;
                 for (BackupPartition partition : topic.getPartitionsList()) {
                     OffsetTranslation offsets = translation(topic.getName(), partition.getPartition());
                     replay.write(topic, partition, offsets);
                     if (offsets.records() != partition.getEndOffset()) renumbered.add(topic.getName());
                 }
+            }
+            if (mqtt != null) mqtt.write(replay);
             replay.finish();
         }
         if (!renumbered.isEmpty())

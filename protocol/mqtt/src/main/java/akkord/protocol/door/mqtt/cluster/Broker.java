@@ -232,6 +232,7 @@ public final class Broker {
         isSweepDue.set(false);
         if (isStopped) return;
         if (!state.isLoaded()) {
+            shares.close();
             if (topics.exists(MqttTopics.STATE)) ready();
             return;
         }

@@ -1,5 +1,8 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.config.TopicName;
+import akkord.protocol.metadata.TopicImage;
+import java.util.List;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.metadata.MetadataCache;
@@ -14,10 +17,8 @@ import java.util.concurrent.CompletionStage;
 /** Creates the topics that MQTT needs. */
 public final class MqttTopics {
 
-    /** Sessions, routes and rules. It has one partition, whose order decides who owns a client id. */
-    public static final String STATE = "__mqtt_state";
-
-    public static final String RETAINED = "__mqtt_retained";
+    public static final String STATE = TopicName.MQTT_STATE;
+    public static final String RETAINED = TopicName.MQTT_RETAINED;
 
     /**
      * Small segments let compaction keep the topics short, which a starting node reads whole. The lag ensures that a running node sees
@@ -48,11 +49,26 @@ public final class MqttTopics {
         return exists(STATE) && exists(RETAINED) && exists(settings.defaultTopic());
     }
 
+    /** Fails if the topic of the state or of the retained messages exists and is not compacted. */
     CompletionStage<Void> createAll() {
+        requireCompacted();
         return CompletableFuture.allOf(
-                create(STATE, 1, COMPACTED),
-                create(RETAINED, 1, COMPACTED),
-                create(settings.defaultTopic(), 0, Map.of()));
+                        create(STATE, 1, COMPACTED),
+                        create(RETAINED, 1, COMPACTED),
+                        create(settings.defaultTopic(), 0, Map.of()))
+                .thenRun(this::requireCompacted);
+    }
+
+    /** Either a restore is still filling such a topic, or a client has created it, and retention would delete the state. */
+    private void requireCompacted() {
+        for (String name : List.of(STATE, RETAINED)) {
+            TopicImage topic = metadata.image().topics().get(name);
+            if (topic != null && !"compact".equals(topic.config().get("cleanup.policy")))
+                throw Status.FAILED_PRECONDITION
+                        .withDescription("topic " + name
+                                + " lacks cleanup.policy=compact: wait until its restore has ended, or delete it")
+                        .asRuntimeException();
+        }
     }
 
     /** Creates a topic for messages unless it exists. */

@@ -1,0 +1,84 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.config.TopicName;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.door.mqtt.state.RestoredState;
+import akkord.protocol.door.mqtt.state.StateChange;
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.MqttOffset;
+import akkord.protocol.grpc.v1.NewRecord;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+
+/** Restores MQTT's state topic, with its positions translated as the offsets of groups are. */
+final class MqttStateRestore {
+
+    private final RestoredState state = new RestoredState();
+    private final Map<TopicId, String> formerNames = new HashMap<>();
+    private final Map<String, TopicId> newIds;
+    private final BiFunction<String, Integer, OffsetTranslation> translations;
+
+    /** @param newIds of the restored topics, by name */
+    MqttStateRestore(
+            BackupContents contents,
+            Map<String, TopicId> newIds,
+            BiFunction<String, Integer, OffsetTranslation> translations) {
+        for (BackupTopic topic : contents.getTopicsList())
+            formerNames.put(TopicId.parse(topic.getId()), topic.getName());
+        this.newIds = newIds;
+        this.translations = translations;
+    }
+
+    static boolean isState(BackupTopic topic) {
+        return topic.getName().equals(TopicName.MQTT_STATE);
+    }
+
+    /** Registers the offsets to translate. Call it before any other topic is written. */
+    void read(RecordReplay replay, BackupTopic topic) throws IOException, InterruptedException {
+        replay.read(
+                topic,
+                topic.getPartitions(0),
+                (offset, record, codec) ->
+                        state.add(offset, record.getKey(), record.hasValue() ? record.getValue() : null));
+        state.records(this::want, System.currentTimeMillis());
+    }
+
+    /** Call it after all other topics are written. */
+    void write(RecordReplay replay) throws IOException, InterruptedException {
+        replay.write(
+                TopicName.MQTT_STATE,
+                0,
+                state.records(this::translate, System.currentTimeMillis()).stream()
+                        .map(MqttStateRestore::record)
+                        .toList());
+    }
+
+    private MqttOffset want(MqttOffset former) {
+        String topic = formerNames.get(Offsets.partition(former).topic());
+        if (topic != null) translations.apply(topic, former.getPartition()).want(former.getOffset());
+        return former;
+    }
+
+    /** An offset in a topic that is not restored stays as it is, because the cluster may still have that topic. */
+    private MqttOffset translate(MqttOffset former) {
+        String topic = formerNames.get(Offsets.partition(former).topic());
+        if (topic == null) return former;
+        return Offsets.stored(
+                new TopicIdPartition(Objects.requireNonNull(newIds.get(topic)), former.getPartition()),
+                translations.apply(topic, former.getPartition()).of(former.getOffset()));
+    }
+
+    private static NewRecord record(StateChange change) {
+        return NewRecord.newBuilder()
+                .setKey(ByteString.copyFromUtf8(change.key().text()))
+                .setValue(Objects.requireNonNull(change.value()))
+                .build();
+    }
+}
