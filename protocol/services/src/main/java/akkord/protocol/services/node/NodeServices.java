@@ -318,9 +318,17 @@ public final class NodeServices {
                 BackupHolds.of(system),
                 system.executionContext(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
-                DurableSettings.from(
-                        system.settings().config().getConfig("akkord.queue"),
-                        settings.fetch().batchDecompressedBytesMax()));
+                durableSettings(system, settings));
+    }
+
+    public DurableSettings durableSettings() {
+        return durableSettings(system, ServiceSettings.from(system.settings().config()));
+    }
+
+    private static DurableSettings durableSettings(ActorSystem<?> system, ServiceSettings settings) {
+        return DurableSettings.from(
+                system.settings().config().getConfig("akkord.queue"),
+                settings.fetch().batchDecompressedBytesMax());
     }
 
     private static GuardContext guards(ActorSystem<?> system, DoorContext context, ServiceSettings settings) {

@@ -80,7 +80,7 @@ public final class Broker {
                 memory.limits().max(Pool.MQTT_STATE));
         Client node = services.ownClient();
         serial = MoreExecutors.newSequentialExecutor(system.executionContext());
-        topics = new MqttTopics(node, metadata, settings);
+        topics = new MqttTopics(node, metadata, settings, services.durableSettings());
         writers = new Writers(node, metadata, settings, system.executionContext());
         StateStore store = new StateStore(writers, settings.defaultTopic());
         state = store;
@@ -91,7 +91,7 @@ public final class Broker {
         upkeep = new SessionUpkeep(
                 new Reaper(nodes, state::isWatched, settings.claimTimeout().toMillis()), state, log, serial);
         shares = new SharedSubscriptions(
-                new SharedSubscriptions.Context(settings, state, fanOut, Suppliers.memoize(node::queues), serial),
+                new SharedSubscriptions.Context(settings, topics, state, fanOut, Suppliers.memoize(node::queues), serial),
                 nodes);
     }
 

@@ -1,5 +1,8 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.services.queue.durable.DurableSettings;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.metadata.TopicImage;
 import java.util.List;
@@ -34,11 +37,13 @@ public final class MqttTopics {
     private final Client node;
     private final MetadataCache metadata;
     private final MqttSettings settings;
+    private final DurableSettings queues;
 
-    MqttTopics(Client node, MetadataCache metadata, MqttSettings settings) {
+    MqttTopics(Client node, MetadataCache metadata, MqttSettings settings, DurableSettings queues) {
         this.node = node;
         this.metadata = metadata;
         this.settings = settings;
+        this.queues = queues;
     }
 
     public boolean exists(String topic) {
@@ -74,6 +79,11 @@ public final class MqttTopics {
     /** Creates a topic for messages unless it exists. */
     public CompletionStage<Void> create(String topic) {
         return create(topic, 0, Map.of());
+    }
+
+    /** Creates a durable queue with MQTT's replication factor. A declared one would get the node's default, which may be 1. */
+    CompletionStage<Void> create(QueueConfig queue) {
+        return create(QueueName.topic(queue.name()), 1, queues.topicConfig(queue));
     }
 
     /** @param partitions 0 for the node's default */

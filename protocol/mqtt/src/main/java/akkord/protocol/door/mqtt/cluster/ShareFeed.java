@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
@@ -134,11 +135,7 @@ final class ShareFeed {
         QueueOptions options = QueueOptions.builder()
                 .ttlMillis(context.settings().backlogRetention().toMillis())
                 .build();
-        return context.queues()
-                .find(queue)
-                .thenCompose(found -> found.isPresent()
-                        ? CompletableFuture.completedFuture(found.get())
-                        : context.queues().declare(queue, options));
+        return context.topics().create(new QueueConfig(queue, options));
     }
 
     private CompletionStage<Void> store() {

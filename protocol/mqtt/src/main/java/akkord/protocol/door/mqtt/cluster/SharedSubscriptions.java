@@ -35,7 +35,7 @@ public final class SharedSubscriptions {
 
     /** @param serial runs one task at a time */
     record Context(
-            MqttSettings settings, StateStore state, FanOut fanOut, Supplier<Queues> allQueues, Executor serial) {
+            MqttSettings settings, MqttTopics topics, StateStore state, FanOut fanOut, Supplier<Queues> allQueues, Executor serial) {
         Queues queues() {
             return allQueues.get();
         }

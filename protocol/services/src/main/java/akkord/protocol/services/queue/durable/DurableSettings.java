@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.queue.QueueConfig;
+import java.util.Map;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
@@ -13,6 +15,18 @@ public record DurableSettings(
         Duration retryPause,
         Duration reportInterval,
         int decompressedBytesMax) {
+
+    /** For a batch's header, and the header that a dead letter gains. */
+    private static final int BATCH_SLACK_BYTES = 1 << 20;
+
+    /** The settings of a new queue's topic. */
+    public Map<String, String> topicConfig(QueueConfig queue) {
+        Map<String, String> config = queue.topicConfig();
+        int batchBytesMax = messageBytesMax + BATCH_SLACK_BYTES;
+        config.put("max.message.bytes", Integer.toString(batchBytesMax));
+        config.put("segment.bytes", Integer.toString(Math.max(segmentBytes, batchBytesMax)));
+        return config;
+    }
 
     /** @param config the block {@code akkord.queue} @param decompressedBytesMax of one batch */
     public static DurableSettings from(Config config, int decompressedBytesMax) {

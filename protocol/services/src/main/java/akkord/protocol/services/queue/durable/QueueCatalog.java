@@ -25,9 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Finds, creates and deletes durable queues, which the cluster's metadata lists as topics. Any thread. */
 final class QueueCatalog {
 
-    /** For a batch's header, and the header that a dead letter gains. */
-    private static final int BATCH_SLACK_BYTES = 1 << 20;
-
     private final DurableContext context;
 
     /** Saves parsing a definition for each message. */
@@ -108,10 +105,7 @@ final class QueueCatalog {
     }
 
     private CompletionStage<StoredQueue> create(QueueConfig queue, String topic) {
-        Map<String, String> config = queue.topicConfig();
-        int batchBytesMax = context.settings().messageBytesMax() + BATCH_SLACK_BYTES;
-        config.put("max.message.bytes", Integer.toString(batchBytesMax));
-        config.put("segment.bytes", Integer.toString(Math.max(context.settings().segmentBytes(), batchBytesMax)));
+        Map<String, String> config = context.settings().topicConfig(queue);
         return context.creation().orExisting(topic, 1, config).thenApply(created -> asQueue(created, queue.name()));
     }
 
