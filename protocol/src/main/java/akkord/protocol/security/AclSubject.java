@@ -18,13 +18,15 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
     /** No ACL of the resource denies it, and one allows it. */
     public boolean may(Operation operation, Resource resource, Acls acls) {
         if (resource.type() == ResourceType.TOPIC && resource.name().equals(TopicName.LIVE_QUERIES)) return false;
+        boolean needsOwnAcl = holdsMqttState(resource) && !may(Operation.ALTER, Resource.CLUSTER, acls);
         List<ResourcePattern> patterns = acls.patternsOf(resource);
-        if (patterns.isEmpty()) return allowedWithoutAcls;
+        if (patterns.isEmpty()) return allowedWithoutAcls && !needsOwnAcl;
         boolean allowed = false;
         for (ResourcePattern pattern : patterns) {
             List<Acl> own = acls.of(pattern, principal);
             List<Acl> ofAll = acls.of(pattern, Acl.EVERYBODY);
             if (has(Acl.Permission.DENY, operation, own, ofAll)) return false;
+            if (needsOwnAcl && !pattern.equals(ResourcePattern.literal(resource.type(), resource.name()))) continue;
             allowed = allowed || has(Acl.Permission.ALLOW, operation, own, ofAll);
         }
         return allowed;
@@ -44,6 +46,12 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
                 && acls.patterns().stream()
                         .filter(pattern -> pattern.type() == type)
                         .allMatch(pattern -> may(operation, sample(pattern), acls));
+    }
+
+    /** These topics give access to other topics' records, so a wildcard opens them only to callers who can grant any ACL anyway. */
+    private static boolean holdsMqttState(Resource resource) {
+        return resource.type() == ResourceType.TOPIC
+                && (resource.name().equals(TopicName.MQTT_STATE) || resource.name().equals(TopicName.MQTT_RETAINED));
     }
 
     /** A resource that the pattern covers, and no narrower one does. */

@@ -1,5 +1,7 @@
 package akkord.protocol.security.authorization;
 
+import akkord.protocol.security.AclSubject;
+import akkord.protocol.security.Operation;
 import static akkord.protocol.security.Operation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -67,6 +69,25 @@ class AclAuthorizerTest {
         assertThat(alice.allowsAll(READ, ResourceType.TOPIC)).isTrue();
         add(ResourcePattern.prefix(ResourceType.TOPIC, "pay"), Acl.Permission.DENY);
         assertThat(alice.allowsAll(READ, ResourceType.TOPIC)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"__mqtt_state", "__mqtt_retained"})
+    void mqttsStateNeedsAnAclThatNamesItOrAlterOnTheCluster(String topic) {
+        Resource state = Resource.topic(topic);
+        ResourcePattern cluster = ResourcePattern.literal(ResourceType.CLUSTER, Resource.CLUSTER.name());
+        List<Acl> alter = List.of(new Acl(cluster, "User:alice", "*", Operation.ALTER, Acl.Permission.ALLOW));
+        Rights alice = alice("127.0.0.1");
+        acls = acls.with(alter, List.of());
+        assertThat(new AclSubject("User:bob", "127.0.0.1", true).may(READ, state, acls)).isFalse();
+
+        add(ResourcePattern.literal(ResourceType.TOPIC, "*"), Acl.Permission.ALLOW);
+        add(ResourcePattern.prefix(ResourceType.TOPIC, "_"), Acl.Permission.ALLOW);
+        assertThat(alice.allows(READ, state)).isTrue();
+        acls = acls.with(List.of(), alter);
+        assertThat(alice.allows(READ, state)).isFalse();
+        add(ResourcePattern.literal(ResourceType.TOPIC, topic), Acl.Permission.ALLOW);
+        assertThat(alice.allows(READ, state)).isTrue();
     }
 
     private void add(ResourcePattern pattern, Acl.Permission permission) {

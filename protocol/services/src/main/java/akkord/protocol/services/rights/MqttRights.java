@@ -1,5 +1,6 @@
 package akkord.protocol.services.rights;
 
+import akkord.protocol.config.TopicName;
 import akkord.protocol.grpc.v1.ListMqttRoutesResponse;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
@@ -8,7 +9,7 @@ import akkord.protocol.security.Rights;
 final class MqttRights {
 
     /** Retained messages are shown to those who could read them from their topic. */
-    static final String RETAINED_TOPIC = "__mqtt_retained";
+    static final String RETAINED_TOPIC = TopicName.MQTT_RETAINED;
 
     private MqttRights() {}
 
