@@ -60,7 +60,7 @@ class SecuredMqttTest {
                 settings.option(AUTHORIZER, "super.users=User:" + ADMIN, "akkord.security.audit=refused"),
                 "--mqtt-port=" + PORT);
         admin = Admin.create(settings.admin(node.kafkaServer()));
-        for (String user : List.of("nobody", "lamp", "oven", "reader")) SecuredSettings.addUser(admin, user, "secret");
+        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest")) SecuredSettings.addUser(admin, user, "secret");
     }
 
     @AfterAll
@@ -145,11 +145,7 @@ class SecuredMqttTest {
     @Test
     void anAclShowsOnlyTheMessagesOfItsTopicUntilThePasswordChanges() throws Exception {
         mqtt("route", "set", "news/#", "news");
-        admin.createAcls(List.of(new AclBinding(
-                        new ResourcePattern(ResourceType.TOPIC, "news", PatternType.LITERAL),
-                        new AccessControlEntry("User:reader", "*", AclOperation.READ, AclPermissionType.ALLOW))))
-                .all()
-                .get();
+        addAcl("reader", AclPermissionType.ALLOW, AclOperation.READ, "news");
         try (MqttSocket owner = open().connect(client("").login(ADMIN, ADMIN_PASSWORD));
                 MqttSocket reader = as("reader")) {
             owner.publish("gossip/today", "hidden", 1, true).publish("news/today", "kept", 1, true);
@@ -162,6 +158,30 @@ class SecuredMqttTest {
                     .extracting(each -> each.type, Packet::code)
                     .containsExactly(Packet.DISCONNECT, NOT_AUTHORIZED);
         }
+    }
+
+    @Test
+    void anAclThatDeniesOverridesARule() throws Exception {
+        mqtt("route", "set", "hotel/safe", "safe");
+        mqtt("rule", "allow", "hotel/#", "--for-user=guest");
+        addAcl("guest", AclPermissionType.DENY, AclOperation.ALL, "safe");
+        try (MqttSocket owner = open().connect(client("").login(ADMIN, ADMIN_PASSWORD));
+                MqttSocket guest = as("guest").subscribe("hotel/#", 1)) {
+            owner.publish("hotel/safe", "hidden").publish("hotel/lobby", "open");
+
+            assertThat(guest.payloads(1)).containsExactly("open");
+            assertThat(guest.tryPublish("hotel/safe", "forged", Bytes.of()).code()).isEqualTo(NOT_AUTHORIZED);
+            for (String filter : List.of("hotel/safe", "$share/g/hotel/#"))
+                assertThat(guest.trySubscribe(filter, 1, Bytes.of()).code()).isEqualTo(NOT_AUTHORIZED);
+        }
+    }
+
+    private static void addAcl(String user, AclPermissionType permission, AclOperation operation, String topic) throws Exception {
+        admin.createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                        new AccessControlEntry("User:" + user, "*", operation, permission))))
+                .all()
+                .get();
     }
 
     private static String mqtt(String... arguments) {

@@ -32,6 +32,14 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
         return allowed;
     }
 
+    /** Whether an ACL denies the operation, as opposed to none allowing it. */
+    public boolean isDenied(Operation operation, Resource resource, Acls acls) {
+        for (ResourcePattern pattern : acls.patternsOf(resource))
+            if (has(Acl.Permission.DENY, operation, acls.of(pattern, principal), acls.of(pattern, Acl.EVERYBODY)))
+                return true;
+        return false;
+    }
+
     /** Whether the operation is allowed on at least one possible resource of the type (KIP-679). */
     public boolean mayOnAny(Operation operation, ResourceType type, Acls acls) {
         return may(operation, new Resource(type, UNNAMED), acls)
@@ -65,6 +73,11 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
             @Override
             public boolean allows(Operation operation, Resource resource) {
                 return may(operation, resource, acls);
+            }
+
+            @Override
+            public boolean denies(Operation operation, Resource resource) {
+                return isDenied(operation, resource, acls);
             }
 
             @Override

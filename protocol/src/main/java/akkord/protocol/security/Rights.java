@@ -34,6 +34,11 @@ public interface Rights {
     /** Checks without audit logging, for filtering resources that the caller has not named out of a list. */
     boolean allows(Operation operation, Resource resource);
 
+    /** Whether an ACL denies the operation. That also overrides rights that are given by other means than ACLs. */
+    default boolean denies(Operation operation, Resource resource) {
+        return false;
+    }
+
     /** Whether there can be a resource of the type on which the operation is allowed. */
     boolean allowsAny(Operation operation, ResourceType type);
 

@@ -87,6 +87,11 @@ public final class AclAuthorizer implements Authorizer {
         }
 
         @Override
+        public boolean denies(Operation operation, Resource resource) {
+            return subject != null && subject.isDenied(operation, resource, acls.get());
+        }
+
+        @Override
         public boolean allowsAny(Operation operation, ResourceType type) {
             return subject == null || subject.mayOnAny(operation, type, acls.get());
         }

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.connection;
 
+import akkord.protocol.security.Operation;
 import static akkord.protocol.security.Operation.READ;
 import static akkord.protocol.security.Operation.WRITE;
 
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client's current rights and quotas. An MQTT topic is allowed if a rule allows it, or an ACL allows the topic that stores it, and
- * no rule denies it.
+ * neither a rule nor an ACL denies it.
  */
 final class ClientAccess {
 
@@ -53,8 +54,9 @@ final class ClientAccess {
     Reason refusalToPublish(String mqttTopic, String storedIn) {
         refresh();
         if (toPublish.deniesAll(mqttTopic)) return denied("publishing to", mqttTopic);
-        if (toPublish.allowsAll(mqttTopic) || rights.authorize(WRITE, Resource.topic(storedIn))) return null;
-        return notAllowed("publishing to", mqttTopic, "WRITE on topic " + storedIn);
+        Resource topic = Resource.topic(storedIn);
+        if (toPublish.allowsAll(mqttTopic) && !rights.denies(WRITE, topic)) return null;
+        return rights.authorize(WRITE, topic) ? null : notAllowed("publishing to", mqttTopic, WRITE, storedIn);
     }
 
     /** A plain filter may match more than the client may receive. A shared one may not, or its messages would be lost to the others. */
@@ -65,33 +67,36 @@ final class ClientAccess {
         String filter = TopicFilters.unshared(text);
         if (isShared ? toSubscribe.deniesAny(filter) : toSubscribe.deniesAll(filter))
             return denied("subscribing to", filter);
-        if (toSubscribe.allowsAll(filter)) return null;
+        boolean hasRule = toSubscribe.allowsAll(filter);
         List<String> topics = broker.state().routes().topicsOf(filter);
         List<String> unreadable = topics.stream()
-                .filter(topic -> !rights.allows(READ, Resource.topic(topic)))
+                .filter(topic -> !mayRead(topic, hasRule))
                 .toList();
         boolean isAllowed = isShared ? unreadable.isEmpty() : unreadable.size() < topics.size();
+        if (isAllowed && hasRule) return null;
         // Writes the decision to the audit log.
         for (String topic : topics)
             if (isAllowed != unreadable.contains(topic)) rights.authorize(READ, Resource.topic(topic));
-        return isAllowed ? null : notAllowed("subscribing to", filter, "READ on topic " + unreadable.get(0));
+        return isAllowed ? null : notAllowed("subscribing to", filter, READ, unreadable.get(0));
     }
 
     /** @param storedIn null for the topic of the route */
     boolean mayReceive(String mqttTopic, @Nullable String storedIn) {
         refresh();
         if (toSubscribe.deniesAll(mqttTopic)) return false;
-        if (!broker.services().security().authorizer().isEnabled() || toSubscribe.allowsAll(mqttTopic)) return true;
-        return rights.allows(
-                READ,
-                Resource.topic(
-                        storedIn != null ? storedIn : broker.state().routes().topicOf(mqttTopic)));
+        if (!broker.services().security().authorizer().isEnabled()) return true;
+        return mayRead(storedIn != null ? storedIn : broker.state().routes().topicOf(mqttTopic), toSubscribe.allowsAll(mqttTopic));
     }
 
     /** Counts bytes against the client's quota, and returns how long it must pause, in nanoseconds. */
     long use(QuotaKind kind, long bytes) {
         QuotaLedger quotas = broker.services().security().quotas();
         return quotas.concerns(login.caller()) ? quotas.use(login.caller(), clientId, kind, bytes) : 0;
+    }
+
+    private boolean mayRead(String storedIn, boolean hasRule) {
+        Resource topic = Resource.topic(storedIn);
+        return hasRule ? !rights.denies(READ, topic) : rights.allows(READ, topic);
     }
 
     private void refresh() {
@@ -107,7 +112,10 @@ final class ClientAccess {
                 ReasonCode.NOT_AUTHORIZED, "not authorized: an MQTT rule denies " + action + " " + Reason.quoted(name));
     }
 
-    private static Reason notAllowed(String action, String name, String acl) {
+    private Reason notAllowed(String action, String name, Operation operation, String topic) {
+        String acl = operation + " on topic " + topic;
+        if (rights.denies(operation, Resource.topic(topic)))
+            return new Reason(ReasonCode.NOT_AUTHORIZED, "not authorized: an ACL denies " + acl);
         return new Reason(
                 ReasonCode.NOT_AUTHORIZED,
                 "not authorized: " + action + " " + Reason.quoted(name) + " needs an MQTT rule, or an ACL that allows "
