@@ -1,5 +1,8 @@
 package akkord.system.security;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import static akkord.system.mqtt.MqttSocket.client;
 import static akkord.system.security.SecuredSettings.ADMIN;
 import static akkord.system.security.SecuredSettings.ADMIN_PASSWORD;
@@ -60,7 +63,7 @@ class SecuredMqttTest {
                 settings.option(AUTHORIZER, "super.users=User:" + ADMIN, "akkord.security.audit=refused"),
                 "--mqtt-port=" + PORT);
         admin = Admin.create(settings.admin(node.kafkaServer()));
-        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest")) SecuredSettings.addUser(admin, user, "secret");
+        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker")) SecuredSettings.addUser(admin, user, "secret");
     }
 
     @AfterAll
@@ -173,6 +176,25 @@ class SecuredMqttTest {
             assertThat(guest.tryPublish("hotel/safe", "forged", Bytes.of()).code()).isEqualTo(NOT_AUTHORIZED);
             for (String filter : List.of("hotel/safe", "$share/g/hotel/#"))
                 assertThat(guest.trySubscribe(filter, 1, Bytes.of()).code()).isEqualTo(NOT_AUTHORIZED);
+        }
+    }
+
+    @Test
+    void aSharedSubscriptionGetsNoRecordOfATopicThatItsMembersMayNotRead() throws Exception {
+        mqtt("route", "set", "jobs/#", "jobs");
+        mqtt("route", "set", "wages/#", "wages");
+        addAcl("worker", AclPermissionType.ALLOW, AclOperation.READ, "jobs");
+        try (MqttSocket owner = open().connect(client("").login(ADMIN, ADMIN_PASSWORD)).subscribe("jobs/#", 1);
+                MqttSocket worker = as("worker").subscribe("$share/g/jobs/#", 1);
+                KafkaProducer<String, String> producer = new KafkaProducer<>(
+                        settings.admin(node.kafkaServer()), new StringSerializer(), new StringSerializer())) {
+            owner.publish("jobs/1", "first");
+            assertThat(worker.payloads(1)).containsExactly("first");
+            producer.send(new ProducerRecord<>("wages", "jobs/2", "hidden")).get();
+            assertThat(owner.payloads(2)).containsExactly("first", "hidden");
+            producer.send(new ProducerRecord<>("jobs", "jobs/3", "last")).get();
+
+            assertThat(worker.payloads(1)).containsExactly("last");
         }
     }
 

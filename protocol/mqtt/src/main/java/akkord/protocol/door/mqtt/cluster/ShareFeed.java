@@ -1,5 +1,7 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.services.fanout.core.SharedRecord;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Reason;
@@ -91,13 +93,22 @@ final class ShareFeed {
     private void fill() {
         copied = subscriber.position();
         isOneByOne = false;
+        List<String> checkedTopics = context.state().routes().topicsOf(TopicFilters.unshared(filter));
         for (long bytes = 0; bytes < context.settings().batchBytesMax(); ) {
             Match match = subscriber.poll();
             if (match == null) return;
+            if (!isForMembers(match.record(), checkedTopics)) continue;
             QueueMessage message = ShareQueues.queued(match.record());
             batch.add(message);
             bytes += message.sizeInBytes();
         }
+    }
+
+    /** Members are authorized only for the topics that their filter is routed to, but other protocols write any key to any topic. */
+    private boolean isForMembers(SharedRecord shared, List<String> checkedTopics) {
+        return !context.settings().session().bindsSessionsToUsers()
+                || checkedTopics.contains(shared.topic())
+                || MessageRecords.isFromMqtt(shared.record());
     }
 
     private void run(CompletionStage<?> step, Runnable onSuccess) {
