@@ -54,13 +54,16 @@ public final class RetainedStore implements TopicFollower.Listener {
 
     @Override
     public void read(TopicIdPartition partition, List<FetchedRecord> records, long nextOffset) {
+        long nowMillis = System.currentTimeMillis();
         for (FetchedRecord record : records) {
             List<Header> headers = record.getHeadersList().stream()
                     .map(header ->
                             header.toBuilder().setValue(copy(header.getValue())).build())
                     .toList();
-            messages.set(MessageRecords.message(
-                    MessageRecords.topic(MqttTopics.RETAINED, record.getKey()), copy(record.getValue()), headers));
+            String topic = MessageRecords.topic(MqttTopics.RETAINED, record.getKey());
+            Message message = MessageRecords.message(topic, copy(record.getValue()), headers);
+            // The topic keeps expired messages, which no limit has counted, so together they may exceed the heap.
+            messages.set(message.hasExpired(nowMillis) ? MessageRecords.message(topic, ByteString.EMPTY, List.of()) : message);
         }
     }
 
