@@ -26,7 +26,7 @@ public final class SessionTable {
     private volatile long bytes;
     private long nextOffset;
 
-    /** No record from this offset on was missing. */
+    /** Compaction has hidden no claim from this offset on whose connection may still write. */
     private long completeFrom;
 
     private boolean isLoaded;
@@ -37,8 +37,9 @@ public final class SessionTable {
         nextOffset = offset + 1;
     }
 
-    /** All records that existed when the node began to read have been applied, so compaction can hide no later one. */
+    /** All records that existed when the node began to read have been applied. Only a node that falls far behind finds later gaps. */
     public void loaded() {
+        if (!isLoaded) completeFrom = 0;
         isLoaded = true;
     }
 
@@ -82,7 +83,7 @@ public final class SessionTable {
             return written.toBuilder().setGeneration(generation).build();
         }
         boolean isUnknown = old == null || !old.hasPresence();
-        boolean wasDeleted = isUnknown && (isLoaded || written.getGeneration() >= completeFrom);
+        boolean wasDeleted = isUnknown && written.getGeneration() >= completeFrom;
         return wasDeleted || written.getGeneration() < 0 ? Owner.NO_PRESENCE : written;
     }
 
