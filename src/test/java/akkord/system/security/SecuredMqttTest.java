@@ -1,8 +1,5 @@
 package akkord.system.security;
 
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import static akkord.system.mqtt.MqttSocket.client;
 import static akkord.system.security.SecuredSettings.ADMIN;
 import static akkord.system.security.SecuredSettings.ADMIN_PASSWORD;
@@ -22,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -29,6 +28,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +63,8 @@ class SecuredMqttTest {
                 settings.option(AUTHORIZER, "super.users=User:" + ADMIN, "akkord.security.audit=refused"),
                 "--mqtt-port=" + PORT);
         admin = Admin.create(settings.admin(node.kafkaServer()));
-        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker")) SecuredSettings.addUser(admin, user, "secret");
+        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker"))
+            SecuredSettings.addUser(admin, user, "secret");
     }
 
     @AfterAll
@@ -173,7 +174,8 @@ class SecuredMqttTest {
             owner.publish("hotel/safe", "hidden").publish("hotel/lobby", "open");
 
             assertThat(guest.payloads(1)).containsExactly("open");
-            assertThat(guest.tryPublish("hotel/safe", "forged", Bytes.of()).code()).isEqualTo(NOT_AUTHORIZED);
+            assertThat(guest.tryPublish("hotel/safe", "forged", Bytes.of()).code())
+                    .isEqualTo(NOT_AUTHORIZED);
             for (String filter : List.of("hotel/safe", "$share/g/hotel/#"))
                 assertThat(guest.trySubscribe(filter, 1, Bytes.of()).code()).isEqualTo(NOT_AUTHORIZED);
         }
@@ -184,7 +186,8 @@ class SecuredMqttTest {
         mqtt("route", "set", "jobs/#", "jobs");
         mqtt("route", "set", "wages/#", "wages");
         addAcl("worker", AclPermissionType.ALLOW, AclOperation.READ, "jobs");
-        try (MqttSocket owner = open().connect(client("").login(ADMIN, ADMIN_PASSWORD)).subscribe("jobs/#", 1);
+        try (MqttSocket owner =
+                        open().connect(client("").login(ADMIN, ADMIN_PASSWORD)).subscribe("jobs/#", 1);
                 MqttSocket worker = as("worker").subscribe("$share/g/jobs/#", 1);
                 KafkaProducer<String, String> producer = new KafkaProducer<>(
                         settings.admin(node.kafkaServer()), new StringSerializer(), new StringSerializer())) {
@@ -198,7 +201,8 @@ class SecuredMqttTest {
         }
     }
 
-    private static void addAcl(String user, AclPermissionType permission, AclOperation operation, String topic) throws Exception {
+    private static void addAcl(String user, AclPermissionType permission, AclOperation operation, String topic)
+            throws Exception {
         admin.createAcls(List.of(new AclBinding(
                         new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
                         new AccessControlEntry("User:" + user, "*", operation, permission))))

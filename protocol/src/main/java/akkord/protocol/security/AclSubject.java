@@ -59,7 +59,8 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
     /** These topics give access to other topics' records, so a wildcard opens them only to callers who can grant any ACL anyway. */
     private static boolean holdsMqttState(Resource resource) {
         return resource.type() == ResourceType.TOPIC
-                && (resource.name().equals(TopicName.MQTT_STATE) || resource.name().equals(TopicName.MQTT_RETAINED));
+                && (resource.name().equals(TopicName.MQTT_STATE)
+                        || resource.name().equals(TopicName.MQTT_RETAINED));
     }
 
     /** A resource that the pattern covers, and no narrower one does. */

@@ -1,7 +1,7 @@
 package akkord.sharding.backup;
 
-import akkord.protocol.domain.TopicId;
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BackupContents;
@@ -131,13 +131,16 @@ public final class Restore {
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
-                String id = node.call(Methods.CREATE_TOPIC, whileFilled(topic)).getTopic().getId();
+                String id = node.call(Methods.CREATE_TOPIC, whileFilled(topic))
+                        .getTopic()
+                        .getId();
                 created.add(topic.getName());
                 newIds.put(topic.getName(), TopicId.parse(id));
             }
             fill(listener);
             for (BackupGroup group : contents.getGroupsList()) restore(group);
-            for (BackupTopic topic : contents.getTopicsList()) if (!BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic)) configure(topic);
+            for (BackupTopic topic : contents.getTopicsList())
+                if (!BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic)) configure(topic);
             for (BackupTopic queue : BackedUpQueues.inStartOrder(contents.getTopicsList())) configure(queue);
             // nodes begin to serve MQTT when its state topic is compacted, and then need the other topics and queues
             for (BackupTopic topic : contents.getTopicsList()) if (MqttStateRestore.isState(topic)) configure(topic);

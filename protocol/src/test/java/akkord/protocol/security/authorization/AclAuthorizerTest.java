@@ -1,17 +1,17 @@
 package akkord.protocol.security.authorization;
 
-import akkord.protocol.security.AclSubject;
-import akkord.protocol.security.Operation;
 import static akkord.protocol.security.Operation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.security.Acl;
+import akkord.protocol.security.AclSubject;
 import akkord.protocol.security.Acls;
 import akkord.protocol.security.Authorizer;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Hosts;
+import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.ResourcePattern;
 import akkord.protocol.security.ResourceType;
@@ -79,7 +79,8 @@ class AclAuthorizerTest {
         List<Acl> alter = List.of(new Acl(cluster, "User:alice", "*", Operation.ALTER, Acl.Permission.ALLOW));
         Rights alice = alice("127.0.0.1");
         acls = acls.with(alter, List.of());
-        assertThat(new AclSubject("User:bob", "127.0.0.1", true).may(READ, state, acls)).isFalse();
+        assertThat(new AclSubject("User:bob", "127.0.0.1", true).may(READ, state, acls))
+                .isFalse();
 
         add(ResourcePattern.literal(ResourceType.TOPIC, "*"), Acl.Permission.ALLOW);
         add(ResourcePattern.prefix(ResourceType.TOPIC, "_"), Acl.Permission.ALLOW);

@@ -91,7 +91,8 @@ public final class Broker {
         upkeep = new SessionUpkeep(
                 new Reaper(nodes, state::isWatched, settings.claimTimeout().toMillis()), state, log, serial);
         shares = new SharedSubscriptions(
-                new SharedSubscriptions.Context(settings, topics, state, fanOut, Suppliers.memoize(node::queues), serial),
+                new SharedSubscriptions.Context(
+                        settings, topics, state, fanOut, Suppliers.memoize(node::queues), serial),
                 nodes);
     }
 

@@ -1,18 +1,18 @@
 package akkord.protocol.door.mqtt.cluster;
 
-import akkord.protocol.queue.QueueConfig;
-import akkord.protocol.queue.QueueName;
-import akkord.protocol.services.queue.durable.DurableSettings;
 import akkord.protocol.config.TopicName;
-import akkord.protocol.metadata.TopicImage;
-import java.util.List;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
+import akkord.protocol.services.queue.durable.DurableSettings;
 import io.grpc.Status;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

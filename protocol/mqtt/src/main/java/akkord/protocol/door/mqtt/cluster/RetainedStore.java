@@ -63,7 +63,10 @@ public final class RetainedStore implements TopicFollower.Listener {
             String topic = MessageRecords.topic(MqttTopics.RETAINED, record.getKey());
             Message message = MessageRecords.message(topic, copy(record.getValue()), headers);
             // The topic keeps expired messages, which no limit has counted, so together they may exceed the heap.
-            messages.set(message.hasExpired(nowMillis) ? MessageRecords.message(topic, ByteString.EMPTY, List.of()) : message);
+            messages.set(
+                    message.hasExpired(nowMillis)
+                            ? MessageRecords.message(topic, ByteString.EMPTY, List.of())
+                            : message);
         }
     }
 

@@ -1,18 +1,18 @@
 package akkord.protocol.door.mqtt.cluster;
 
-import akkord.protocol.door.mqtt.packet.MessageRecords;
-import akkord.protocol.services.fanout.core.SharedRecord;
-import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.MqttSharePosition;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.services.fanout.core.Match;
+import akkord.protocol.services.fanout.core.SharedRecord;
 import akkord.protocol.services.queue.QueueMessage;
 import io.grpc.Status;
 import java.util.ArrayList;

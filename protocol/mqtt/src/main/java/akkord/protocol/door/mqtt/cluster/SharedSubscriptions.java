@@ -35,7 +35,12 @@ public final class SharedSubscriptions {
 
     /** @param serial runs one task at a time */
     record Context(
-            MqttSettings settings, MqttTopics topics, StateStore state, FanOut fanOut, Supplier<Queues> allQueues, Executor serial) {
+            MqttSettings settings,
+            MqttTopics topics,
+            StateStore state,
+            FanOut fanOut,
+            Supplier<Queues> allQueues,
+            Executor serial) {
         Queues queues() {
             return allQueues.get();
         }

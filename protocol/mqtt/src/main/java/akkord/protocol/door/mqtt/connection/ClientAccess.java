@@ -1,6 +1,5 @@
 package akkord.protocol.door.mqtt.connection;
 
-import akkord.protocol.security.Operation;
 import static akkord.protocol.security.Operation.READ;
 import static akkord.protocol.security.Operation.WRITE;
 
@@ -11,6 +10,7 @@ import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.state.AccessRules;
 import akkord.protocol.door.mqtt.state.AccessRules.Filters;
 import akkord.protocol.quota.QuotaLedger;
+import akkord.protocol.security.Operation;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
@@ -69,9 +69,8 @@ final class ClientAccess {
             return denied("subscribing to", filter);
         boolean hasRule = toSubscribe.allowsAll(filter);
         List<String> topics = broker.state().routes().topicsOf(filter);
-        List<String> unreadable = topics.stream()
-                .filter(topic -> !mayRead(topic, hasRule))
-                .toList();
+        List<String> unreadable =
+                topics.stream().filter(topic -> !mayRead(topic, hasRule)).toList();
         boolean isAllowed = isShared ? unreadable.isEmpty() : unreadable.size() < topics.size();
         if (isAllowed && hasRule) return null;
         // Writes the decision to the audit log.
@@ -85,7 +84,9 @@ final class ClientAccess {
         refresh();
         if (toSubscribe.deniesAll(mqttTopic)) return false;
         if (!broker.services().security().authorizer().isEnabled()) return true;
-        return mayRead(storedIn != null ? storedIn : broker.state().routes().topicOf(mqttTopic), toSubscribe.allowsAll(mqttTopic));
+        return mayRead(
+                storedIn != null ? storedIn : broker.state().routes().topicOf(mqttTopic),
+                toSubscribe.allowsAll(mqttTopic));
     }
 
     /** Counts bytes against the client's quota, and returns how long it must pause, in nanoseconds. */

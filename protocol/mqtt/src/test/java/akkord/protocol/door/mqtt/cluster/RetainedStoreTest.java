@@ -29,7 +29,8 @@ class RetainedStoreTest {
         return FetchedRecord.newBuilder()
                 .setKey(copyFromUtf8(topic))
                 .setValue(copyFromUtf8("payload"))
-                .addHeaders(Header.newBuilder().setName("akkord-expires-at").setValue(copyFromUtf8("" + expiresAtMillis)))
+                .addHeaders(
+                        Header.newBuilder().setName("akkord-expires-at").setValue(copyFromUtf8("" + expiresAtMillis)))
                 .build();
     }
 }

@@ -22,7 +22,8 @@ class RestoredStateTest {
     private static final long FORMER_TOPIC = 1;
     private static final long NEW_TOPIC = 2;
     private static final long LOG_START = 100;
-    private static final MqttNode NODE = MqttNode.newBuilder().setId(1).setEpoch(9).build();
+    private static final MqttNode NODE =
+            MqttNode.newBuilder().setId(1).setEpoch(9).build();
 
     private final RestoredState state = new RestoredState();
 
@@ -37,7 +38,10 @@ class RestoredStateTest {
                 .addReceived(7)
                 .addSlots(MqttSlot.newBuilder().setPacketId(8))
                 .build();
-        MqttPresence.Builder online = MqttPresence.newBuilder().setPhase(Phase.PHASE_ONLINE).setGeneration(40).setNode(NODE);
+        MqttPresence.Builder online = MqttPresence.newBuilder()
+                .setPhase(Phase.PHASE_ONLINE)
+                .setGeneration(40)
+                .setNode(NODE);
         add(41, StateKey.session("lamp", 5).set(former));
         add(42, StateKey.presence("lamp", 5).set(online.build()));
 
@@ -50,7 +54,10 @@ class RestoredStateTest {
 
         Owner owner = Objects.requireNonNull(table.get("lamp").current());
         assertThat(owner.presence())
-                .isEqualTo(MqttPresence.newBuilder().setPhase(Phase.PHASE_OFFLINE).setSinceMs(1000).build());
+                .isEqualTo(MqttPresence.newBuilder()
+                        .setPhase(Phase.PHASE_OFFLINE)
+                        .setSinceMs(1000)
+                        .build());
         assertThat(Objects.requireNonNull(owner.checkpoint()).session())
                 .isEqualTo(MqttSession.newBuilder()
                         .addSubscriptions(subscription(at(NEW_TOPIC, 7)))
@@ -80,11 +87,13 @@ class RestoredStateTest {
     }
 
     private static StateChange route(MqttOffset start) {
-        return StateKey.route("a/#", "a").set(MqttStoredRoute.newBuilder().addStart(start).build());
+        return StateKey.route("a/#", "a")
+                .set(MqttStoredRoute.newBuilder().addStart(start).build());
     }
 
     private static StateChange share(MqttOffset position) {
-        return StateKey.share("$share/g/a").set(MqttSharePosition.newBuilder().addPosition(position).build());
+        return StateKey.share("$share/g/a")
+                .set(MqttSharePosition.newBuilder().addPosition(position).build());
     }
 
     private static MqttStoredSubscription.Builder subscription(MqttOffset start) {

@@ -1,9 +1,9 @@
 package akkord.protocol.services.queue.durable;
 
 import akkord.protocol.queue.QueueConfig;
-import java.util.Map;
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.Map;
 
 /** Meaning and defaults in {@code reference.conf} under {@code akkord.queue}. */
 public record DurableSettings(
