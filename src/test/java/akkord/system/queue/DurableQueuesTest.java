@@ -218,6 +218,58 @@ class DurableQueuesTest {
     }
 
     @Test
+    void deadLettersPassAShortQueueThatRejectsPublishes() throws Exception {
+        declare("narrow", QueueOptions.builder().lengthMax(2).overflow(QueueOptions.Overflow.REJECT_PUBLISH));
+        Inbox narrow = new Inbox(queues, "narrow", 10);
+        declare("burst", QueueOptions.builder().deadLetterQueue("narrow").ttlMillis(0), "a", "b", "c");
+
+        assertThat(narrow.accept(3)).containsExactlyInAnyOrder("a", "b", "c");
+    }
+
+    @Test
+    void aDeadLetterThatIsRefusedWaitsAndLetsLaterOnesPass() throws Exception {
+        String large = "x".repeat(600_000);
+        declareForSmallMessages("strict");
+        declare("lax", QueueOptions.builder().deadLetterQueue("strict").ttlMillis(0), large, "small");
+        Inbox strict = new Inbox(queues, "strict", 10);
+        assertThat(strict.accept(1)).containsExactly("small");
+
+        set(ConfigResource.Type.TOPIC, "strict", "max.message.bytes", "1000000");
+        assertThat(strict.accept(1)).containsExactly(large);
+    }
+
+    @Test
+    void aRefusedMessageFailsNoOtherOfTheSameWrite() throws Exception {
+        declareForSmallMessages("crowded");
+        List<CompletionStage<Void>> confirms = IntStream.range(0, 100)
+                .mapToObj(number -> message(number == 50 ? "x".repeat(20_000) : "" + number))
+                .map(message -> queues.publish("crowded", List.of(message)))
+                .toList();
+
+        assertRefused(confirms.get(50), "MESSAGE_TOO_LARGE");
+        List<Integer> others =
+                IntStream.range(0, 100).filter(number -> number != 50).boxed().toList();
+        others.forEach(number -> await(confirms.get(number)));
+        assertThat(new Inbox(queues, "crowded", 100).accept(99))
+                .map(Integer::valueOf)
+                .isEqualTo(others);
+    }
+
+    @Test
+    void aKafkaBatchThatCouldNotBeDeliveredIsRefused() throws Exception {
+        declare("packed", QueueOptions.builder());
+        Map<String, Object> settings = node.kafka("admin");
+        settings.putAll(Map.of("compression.type", "lz4", "max.request.size", 40 << 20, "buffer.memory", 40 << 20));
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            assertThatThrownBy(() -> producer.send(new ProducerRecord<>("packed", "x".repeat(33 << 20)))
+                            .get())
+                    .hasMessageContaining("max.message.bytes");
+            producer.send(new ProducerRecord<>("packed", "small")).get();
+        }
+        assertThat(new Inbox(queues, "packed", 1).accept(1)).containsExactly("small");
+    }
+
+    @Test
     void aFullQueueRejectsPublishesUntilThereIsRoom() throws Exception {
         declare("full", QueueOptions.builder().lengthMax(2).overflow(QueueOptions.Overflow.REJECT_PUBLISH), "a", "b");
         assertRefused(queues.publish("full", List.of(message("c"))), "POLICY_VIOLATION");
@@ -538,6 +590,16 @@ class DurableQueuesTest {
     private void declare(String name, QueueOptions.Builder options, String... bodies) {
         await(queues.declare(name, options.build()));
         publish(name, Stream.of(bodies).map(DurableQueuesTest::message).toArray(QueueMessage[]::new));
+    }
+
+    private void declareForSmallMessages(String name) throws Exception {
+        Map<String, String> config = new QueueConfig(name, QueueOptions.DURABLE).topicConfig();
+        config.put("max.message.bytes", "10000");
+        admin.createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(config)))
+                .all()
+                .get();
+        Eventually.holds("the node knows the queue", WITHIN, () -> await(queues.find(name))
+                .isPresent());
     }
 
     private void publish(String queue, QueueMessage... messages) {

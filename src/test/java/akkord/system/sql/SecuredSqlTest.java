@@ -48,6 +48,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("secured sql node")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("faults")
 class SecuredSqlTest {
 
     private static final String PASSWORD = "secret-of-the-clerk";

@@ -39,7 +39,8 @@ final class TopicSettingsReader {
                 number("file.delete.delay.ms"),
                 flag("preallocate"),
                 compaction(),
-                tiering());
+                tiering(),
+                overrides.containsKey(TopicSettings.QUEUE_KEY));
     }
 
     private TopicSettings.Tiering tiering() {

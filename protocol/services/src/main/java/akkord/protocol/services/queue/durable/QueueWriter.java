@@ -96,10 +96,35 @@ final class QueueWriter {
     private void writeNext(StoredQueue queue) {
         List<Call> batch = takeBatch(queue.id());
         if (batch.isEmpty()) return;
-        room(queue).thenCompose(room -> write(queue, admit(queue, batch, room))).whenComplete((written, failure) -> {
-            if (failure != null) complete(queue, batch, failure);
-            context.executor().execute(() -> writeNext(queue));
-        });
+        room(queue)
+                .thenCompose(room -> writeCalls(queue, admit(queue, batch, room)))
+                .whenComplete((written, failure) -> {
+                    if (failure != null) complete(queue, batch, failure);
+                    context.executor().execute(() -> writeNext(queue));
+                });
+    }
+
+    /** Completes the calls. A write that is refused because of a message is repeated in halves, so that only its call fails. */
+    private CompletionStage<Void> writeCalls(StoredQueue queue, List<Call> calls) {
+        return CompletableFuture.completedFuture(calls)
+                .thenCompose(all -> write(queue, all))
+                .handle((written, failure) -> {
+                    if (failure != null && calls.size() > 1 && isCausedByMessage(failure)) {
+                        int half = calls.size() / 2;
+                        return writeCalls(queue, calls.subList(0, half))
+                                .thenCompose(first -> writeCalls(queue, calls.subList(half, calls.size())));
+                    }
+                    complete(queue, calls, failure);
+                    return CompletableFuture.<Void>completedFuture(null);
+                })
+                .thenCompose(rest -> rest);
+    }
+
+    /** Whether the topic has refused a write for the size or content of a message. It has then stored nothing. */
+    static boolean isCausedByMessage(Throwable failure) {
+        return GrpcStatuses.cause(failure) instanceof RefusedException refused
+                && (refused.refusal().code() == ErrorCode.INVALID_RECORD
+                        || refused.refusal().code() == ErrorCode.MESSAGE_TOO_LARGE);
     }
 
     private void complete(StoredQueue queue, List<Call> calls, @Nullable Throwable failure) {
@@ -118,11 +143,11 @@ final class QueueWriter {
     /** Refuses the calls that do not fit, and returns the others. */
     private static List<Call> admit(StoredQueue queue, List<Call> batch, long room) {
         List<Call> admitted = new ArrayList<>(batch.size());
-        long messages = 0;
+        long left = room;
         for (Call call : batch) {
-            if (messages + call.messages.size() <= room) {
+            if (call.messages.size() <= left) {
+                left -= call.messages.size();
                 admitted.add(call);
-                messages += call.messages.size();
             } else
                 call.complete(new RefusedException(
                         ErrorCode.POLICY_VIOLATION,
@@ -132,27 +157,8 @@ final class QueueWriter {
         return admitted;
     }
 
-    /** Completes the calls. An invalid record refuses its whole request, so the calls are halved until its own is found. */
     private CompletionStage<Void> write(StoredQueue queue, List<Call> calls) {
         if (calls.isEmpty()) return CompletableFuture.completedFuture(null);
-        return produce(queue, calls).handle((written, failure) -> failure).thenCompose(failure -> {
-            if (calls.size() == 1 || !isInvalidRecord(failure)) {
-                complete(queue, calls, failure);
-                return CompletableFuture.completedFuture(null);
-            }
-            int half = calls.size() / 2;
-            return write(queue, calls.subList(0, half))
-                    .thenCompose(first -> write(queue, calls.subList(half, calls.size())));
-        });
-    }
-
-    private static boolean isInvalidRecord(@Nullable Throwable failure) {
-        return failure != null
-                && GrpcStatuses.cause(failure) instanceof RefusedException refused
-                && refused.refusal().code() == ErrorCode.INVALID_RECORD;
-    }
-
-    private CompletionStage<Void> produce(StoredQueue queue, List<Call> calls) {
         if (!queue.existsIn(context.metadata().image())) throw queue.deleted();
         List<NewRecord> records = new ArrayList<>(calls.size());
         for (Call call : calls) for (QueueMessage message : call.messages) records.add(record(message));
