@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -26,6 +28,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +63,8 @@ class SecuredMqttTest {
                 settings.option(AUTHORIZER, "super.users=User:" + ADMIN, "akkord.security.audit=refused"),
                 "--mqtt-port=" + PORT);
         admin = Admin.create(settings.admin(node.kafkaServer()));
-        for (String user : List.of("nobody", "lamp", "oven", "reader")) SecuredSettings.addUser(admin, user, "secret");
+        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker"))
+            SecuredSettings.addUser(admin, user, "secret");
     }
 
     @AfterAll
@@ -145,11 +149,7 @@ class SecuredMqttTest {
     @Test
     void anAclShowsOnlyTheMessagesOfItsTopicUntilThePasswordChanges() throws Exception {
         mqtt("route", "set", "news/#", "news");
-        admin.createAcls(List.of(new AclBinding(
-                        new ResourcePattern(ResourceType.TOPIC, "news", PatternType.LITERAL),
-                        new AccessControlEntry("User:reader", "*", AclOperation.READ, AclPermissionType.ALLOW))))
-                .all()
-                .get();
+        addAcl("reader", AclPermissionType.ALLOW, AclOperation.READ, "news");
         try (MqttSocket owner = open().connect(client("").login(ADMIN, ADMIN_PASSWORD));
                 MqttSocket reader = as("reader")) {
             owner.publish("gossip/today", "hidden", 1, true).publish("news/today", "kept", 1, true);
@@ -162,6 +162,52 @@ class SecuredMqttTest {
                     .extracting(each -> each.type, Packet::code)
                     .containsExactly(Packet.DISCONNECT, NOT_AUTHORIZED);
         }
+    }
+
+    @Test
+    void anAclThatDeniesOverridesARule() throws Exception {
+        mqtt("route", "set", "hotel/safe", "safe");
+        mqtt("rule", "allow", "hotel/#", "--for-user=guest");
+        addAcl("guest", AclPermissionType.DENY, AclOperation.ALL, "safe");
+        try (MqttSocket owner = open().connect(client("").login(ADMIN, ADMIN_PASSWORD));
+                MqttSocket guest = as("guest").subscribe("hotel/#", 1)) {
+            owner.publish("hotel/safe", "hidden").publish("hotel/lobby", "open");
+
+            assertThat(guest.payloads(1)).containsExactly("open");
+            assertThat(guest.tryPublish("hotel/safe", "forged", Bytes.of()).code())
+                    .isEqualTo(NOT_AUTHORIZED);
+            for (String filter : List.of("hotel/safe", "$share/g/hotel/#"))
+                assertThat(guest.trySubscribe(filter, 1, Bytes.of()).code()).isEqualTo(NOT_AUTHORIZED);
+        }
+    }
+
+    @Test
+    void aSharedSubscriptionGetsNoRecordOfATopicThatItsMembersMayNotRead() throws Exception {
+        mqtt("route", "set", "jobs/#", "jobs");
+        mqtt("route", "set", "wages/#", "wages");
+        addAcl("worker", AclPermissionType.ALLOW, AclOperation.READ, "jobs");
+        try (MqttSocket owner =
+                        open().connect(client("").login(ADMIN, ADMIN_PASSWORD)).subscribe("jobs/#", 1);
+                MqttSocket worker = as("worker").subscribe("$share/g/jobs/#", 1);
+                KafkaProducer<String, String> producer = new KafkaProducer<>(
+                        settings.admin(node.kafkaServer()), new StringSerializer(), new StringSerializer())) {
+            owner.publish("jobs/1", "first");
+            assertThat(worker.payloads(1)).containsExactly("first");
+            producer.send(new ProducerRecord<>("wages", "jobs/2", "hidden")).get();
+            assertThat(owner.payloads(2)).containsExactly("first", "hidden");
+            producer.send(new ProducerRecord<>("jobs", "jobs/3", "last")).get();
+
+            assertThat(worker.payloads(1)).containsExactly("last");
+        }
+    }
+
+    private static void addAcl(String user, AclPermissionType permission, AclOperation operation, String topic)
+            throws Exception {
+        admin.createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                        new AccessControlEntry("User:" + user, "*", operation, permission))))
+                .all()
+                .get();
     }
 
     private static String mqtt(String... arguments) {

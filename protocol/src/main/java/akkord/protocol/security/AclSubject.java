@@ -18,16 +18,26 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
     /** No ACL of the resource denies it, and one allows it. */
     public boolean may(Operation operation, Resource resource, Acls acls) {
         if (resource.type() == ResourceType.TOPIC && resource.name().equals(TopicName.LIVE_QUERIES)) return false;
+        boolean needsOwnAcl = holdsMqttState(resource) && !may(Operation.ALTER, Resource.CLUSTER, acls);
         List<ResourcePattern> patterns = acls.patternsOf(resource);
-        if (patterns.isEmpty()) return allowedWithoutAcls;
+        if (patterns.isEmpty()) return allowedWithoutAcls && !needsOwnAcl;
         boolean allowed = false;
         for (ResourcePattern pattern : patterns) {
             List<Acl> own = acls.of(pattern, principal);
             List<Acl> ofAll = acls.of(pattern, Acl.EVERYBODY);
             if (has(Acl.Permission.DENY, operation, own, ofAll)) return false;
+            if (needsOwnAcl && !pattern.equals(ResourcePattern.literal(resource.type(), resource.name()))) continue;
             allowed = allowed || has(Acl.Permission.ALLOW, operation, own, ofAll);
         }
         return allowed;
+    }
+
+    /** Whether an ACL denies the operation, as opposed to none allowing it. */
+    public boolean isDenied(Operation operation, Resource resource, Acls acls) {
+        for (ResourcePattern pattern : acls.patternsOf(resource))
+            if (has(Acl.Permission.DENY, operation, acls.of(pattern, principal), acls.of(pattern, Acl.EVERYBODY)))
+                return true;
+        return false;
     }
 
     /** Whether the operation is allowed on at least one possible resource of the type (KIP-679). */
@@ -46,6 +56,13 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
                         .allMatch(pattern -> may(operation, sample(pattern), acls));
     }
 
+    /** These topics give access to other topics' records, so a wildcard opens them only to callers who can grant any ACL anyway. */
+    private static boolean holdsMqttState(Resource resource) {
+        return resource.type() == ResourceType.TOPIC
+                && (resource.name().equals(TopicName.MQTT_STATE)
+                        || resource.name().equals(TopicName.MQTT_RETAINED));
+    }
+
     /** A resource that the pattern covers, and no narrower one does. */
     private static Resource sample(ResourcePattern pattern) {
         return new Resource(pattern.type(), pattern.prefixed() ? pattern.name() + UNNAMED : pattern.name());
@@ -57,6 +74,11 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
             @Override
             public boolean allows(Operation operation, Resource resource) {
                 return may(operation, resource, acls);
+            }
+
+            @Override
+            public boolean denies(Operation operation, Resource resource) {
+                return isDenied(operation, resource, acls);
             }
 
             @Override

@@ -1,12 +1,18 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.config.TopicName;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
+import akkord.protocol.services.queue.durable.DurableSettings;
 import io.grpc.Status;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,10 +20,8 @@ import java.util.concurrent.CompletionStage;
 /** Creates the topics that MQTT needs. */
 public final class MqttTopics {
 
-    /** Sessions, routes and rules. It has one partition, whose order decides who owns a client id. */
-    public static final String STATE = "__mqtt_state";
-
-    public static final String RETAINED = "__mqtt_retained";
+    public static final String STATE = TopicName.MQTT_STATE;
+    public static final String RETAINED = TopicName.MQTT_RETAINED;
 
     /**
      * Small segments let compaction keep the topics short, which a starting node reads whole. The lag ensures that a running node sees
@@ -33,11 +37,13 @@ public final class MqttTopics {
     private final Client node;
     private final MetadataCache metadata;
     private final MqttSettings settings;
+    private final DurableSettings queues;
 
-    MqttTopics(Client node, MetadataCache metadata, MqttSettings settings) {
+    MqttTopics(Client node, MetadataCache metadata, MqttSettings settings, DurableSettings queues) {
         this.node = node;
         this.metadata = metadata;
         this.settings = settings;
+        this.queues = queues;
     }
 
     public boolean exists(String topic) {
@@ -48,16 +54,36 @@ public final class MqttTopics {
         return exists(STATE) && exists(RETAINED) && exists(settings.defaultTopic());
     }
 
+    /** Fails if the topic of the state or of the retained messages exists and is not compacted. */
     CompletionStage<Void> createAll() {
+        requireCompacted();
         return CompletableFuture.allOf(
-                create(STATE, 1, COMPACTED),
-                create(RETAINED, 1, COMPACTED),
-                create(settings.defaultTopic(), 0, Map.of()));
+                        create(STATE, 1, COMPACTED),
+                        create(RETAINED, 1, COMPACTED),
+                        create(settings.defaultTopic(), 0, Map.of()))
+                .thenRun(this::requireCompacted);
+    }
+
+    /** Either a restore is still filling such a topic, or a client has created it, and retention would delete the state. */
+    private void requireCompacted() {
+        for (String name : List.of(STATE, RETAINED)) {
+            TopicImage topic = metadata.image().topics().get(name);
+            if (topic != null && !"compact".equals(topic.config().get("cleanup.policy")))
+                throw Status.FAILED_PRECONDITION
+                        .withDescription("topic " + name
+                                + " lacks cleanup.policy=compact: wait until its restore has ended, or delete it")
+                        .asRuntimeException();
+        }
     }
 
     /** Creates a topic for messages unless it exists. */
     public CompletionStage<Void> create(String topic) {
         return create(topic, 0, Map.of());
+    }
+
+    /** Creates a durable queue with MQTT's replication factor. A declared one would get the node's default, which may be 1. */
+    CompletionStage<Void> create(QueueConfig queue) {
+        return create(QueueName.topic(queue.name()), 1, queues.topicConfig(queue));
     }
 
     /** @param partitions 0 for the node's default */

@@ -1,15 +1,18 @@
 package akkord.protocol.door.mqtt.cluster;
 
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.MqttSharePosition;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.services.fanout.core.Match;
+import akkord.protocol.services.fanout.core.SharedRecord;
 import akkord.protocol.services.queue.QueueMessage;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -90,13 +93,22 @@ final class ShareFeed {
     private void fill() {
         copied = subscriber.position();
         isOneByOne = false;
+        List<String> checkedTopics = context.state().routes().topicsOf(TopicFilters.unshared(filter));
         for (long bytes = 0; bytes < context.settings().batchBytesMax(); ) {
             Match match = subscriber.poll();
             if (match == null) return;
+            if (!isForMembers(match.record(), checkedTopics)) continue;
             QueueMessage message = ShareQueues.queued(match.record());
             batch.add(message);
             bytes += message.sizeInBytes();
         }
+    }
+
+    /** Members are authorized only for the topics that their filter is routed to, but other protocols write any key to any topic. */
+    private boolean isForMembers(SharedRecord shared, List<String> checkedTopics) {
+        return !context.settings().session().bindsSessionsToUsers()
+                || checkedTopics.contains(shared.topic())
+                || MessageRecords.isFromMqtt(shared.record());
     }
 
     private void run(CompletionStage<?> step, Runnable onSuccess) {
@@ -134,11 +146,7 @@ final class ShareFeed {
         QueueOptions options = QueueOptions.builder()
                 .ttlMillis(context.settings().backlogRetention().toMillis())
                 .build();
-        return context.queues()
-                .find(queue)
-                .thenCompose(found -> found.isPresent()
-                        ? CompletableFuture.completedFuture(found.get())
-                        : context.queues().declare(queue, options));
+        return context.topics().create(new QueueConfig(queue, options));
     }
 
     private CompletionStage<Void> store() {
