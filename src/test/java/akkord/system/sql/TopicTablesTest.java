@@ -284,6 +284,24 @@ class TopicTablesTest {
         assertThat(folder.resolve("out")).doesNotExist();
     }
 
+    @Test
+    void neitherAQuotedNameNorAWindowsArgumentReachesDuckDbsOwnTables() throws Exception {
+        node.topic("guarded", "{'n':1}");
+        for (String expression : List.of(
+                "\"rank() OVER (), (SELECT count(*) FROM duckdb_settings()), rank\"() OVER ()",
+                "OPERATOR(\"(SELECT count(*) FROM duckdb_settings()) + 1\".-) 2",
+                "$\"1 + (SELECT count(*) FROM duckdb_settings())\""))
+            assertThat(Rows.error(sql, "SUBSCRIBE SELECT " + expression + " FROM guarded")
+                            .getMessage())
+                    .contains("cannot name");
+        assertThat(Rows.error(
+                                sql,
+                                "WITH duckdb_databases AS (SELECT 1) SELECT * FROM tumble(guarded, n,"
+                                        + " (SELECT error(min(database_name)) FROM duckdb_databases))")
+                        .getSQLState())
+                .isEqualTo("0A000");
+    }
+
     private void assertError(String query, String state, int position, String hint) {
         ServerErrorMessage error = Rows.error(sql, query);
         assertThat(error.getSQLState() + " at " + error.getPosition())

@@ -5,6 +5,9 @@ import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import java.sql.Connection;
 import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
@@ -14,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.duckdb.DuckDBPreparedStatement;
 import org.jspecify.annotations.Nullable;
 
@@ -162,11 +166,24 @@ public final class DuckSession implements AutoCloseable {
         return (ObjectNode) parsed.path("statements").path(0).path("node");
     }
 
-    /** The inverse of {@link #parse}. */
+    /** The inverse of {@link #parse}. DuckDB does not quote every name, so the text is checked for tables that the tree lacks. */
     public String print(JsonNode query) {
-        return String.valueOf(value(
+        String sql = String.valueOf(value(
                 "SELECT json_deserialize_sql(CAST(? AS JSON))",
                 "{\"error\":false,\"statements\":[{\"node\":" + Trees.write(query) + "}]}"));
+        if (!Multisets.containsOccurrences(tables(query), tables(parse(sql))))
+            throw new SqlFailure(SqlState.SYNTAX_ERROR, "a name has characters that are not allowed in its place");
+        return sql;
+    }
+
+    /** The names of the tables and table functions. */
+    private static Multiset<String> tables(JsonNode query) {
+        Multiset<String> names = HashMultiset.create();
+        for (JsonNode table : Trees.all(query, Trees::isTable))
+            if (!Set.of("SUBQUERY", "JOIN", "EMPTY", "EXPRESSION_LIST").contains(Trees.type(table)))
+                names.add(Trees.functionName(table.path("function")) + "/"
+                        + table.path("table_name").asText());
+        return names;
     }
 
     public ObjectNode parseExpression(String expression) {

@@ -1,10 +1,10 @@
 package akkord.protocol.engine.duckdb;
 
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.duckdb.DuckDBColumnType;
 import org.duckdb.DuckDBDataChunkWriter;
@@ -34,16 +34,18 @@ final class ScanFunction implements DuckDBTableFunction<ScanFunction.Registered,
 
     private final Map<Long, Registered> sources = new ConcurrentHashMap<>();
     private final Map<Long, Runnable> counters = new ConcurrentHashMap<>();
-    private final AtomicLong lastHandle = new AtomicLong();
+
+    /** Live queries of several users share a process, so no statement may be able to guess the handle of another. */
+    private final SecureRandom handles = new SecureRandom();
 
     long register(Registered source) {
-        long handle = lastHandle.incrementAndGet();
+        long handle = handles.nextLong(Long.MAX_VALUE);
         sources.put(handle, source);
         return handle;
     }
 
     long register(Runnable counter) {
-        long handle = lastHandle.incrementAndGet();
+        long handle = handles.nextLong(Long.MAX_VALUE);
         counters.put(handle, counter);
         return handle;
     }

@@ -6,7 +6,10 @@ import akkord.protocol.sql.SqlState;
 import akkord.protocol.sql.Token;
 import akkord.protocol.sql.Tokens;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Admits only statements that read. DuckDB has no users, so a statement may name no table function that reads a file, runs other
@@ -26,6 +29,9 @@ final class Admission {
 
     private static final Set<String> WRITING = Set.of(
             "insert", "update", "delete", "merge", "truncate", "create", "drop", "alter", "grant", "revoke", "copy");
+
+    /** Without the start of a comment. */
+    private static final Pattern OPERATOR = Pattern.compile("(?!.*(--|/\\*))[-+*/<>=~!@#%^&|`?\\w]+");
 
     private Admission() {}
 
@@ -57,11 +63,31 @@ final class Admission {
                                 "the table function \"" + function + "\" is not available")
                         .withHint(
                                 "There are generate_series, range, unnest, json_each, json_tree, tumble, hop and session.");
+            // The arguments are evaluated apart from the statement, where the name of a WITH query would mean a table
+            // of DuckDB.
+            if (WindowCall.isWindow(table) && Trees.any(table.path("function"), Trees::isQuery))
+                throw new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED, "the arguments of " + function + " cannot have a subquery");
         }
+        Trees.all(query, node -> node.has("class")).forEach(Admission::checkUnquotedNames);
         for (JsonNode call : Trees.all(query, node -> REFUSED_FUNCTIONS.contains(Trees.functionName(node))))
             throw new SqlFailure(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "the function \"" + Trees.functionName(call) + "\" is not available");
+    }
+
+    /** DuckDB prints the names of window functions, operators and parameters without quotes, so a quoted one would be run as SQL. */
+    private static void checkUnquotedNames(JsonNode expression) {
+        boolean isOperator = expression.path("is_operator").asBoolean();
+        if (!isOperator && !Trees.is(expression, "WINDOW") && !Trees.is(expression, "PARAMETER")) return;
+        List<String> names = new ArrayList<>();
+        for (String field : List.of("catalog", "schema", "function_name", "qualified_name", "identifier"))
+            Trees.texts(expression.path(field), names);
+        for (String name : names)
+            if (!name.matches("\\w*") && !(isOperator && OPERATOR.matcher(name).matches()))
+                throw new SqlFailure(
+                        SqlState.SYNTAX_ERROR,
+                        "\"" + name + "\" cannot name a window function, an operator or a parameter");
     }
 
     static SqlFailure readOnly() {
