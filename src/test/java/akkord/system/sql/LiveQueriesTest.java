@@ -2,7 +2,10 @@ package akkord.system.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.client.Admin;
 import akkord.client.ProducerRecord;
+import akkord.protocol.grpc.v1.AddPartitionsRequest;
+import akkord.sharding.client.Methods;
 import akkord.system.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -102,6 +105,42 @@ class LiveQueriesTest {
                 .isEmpty());
         assertThat(Rows.of(sql, "SELECT _value FROM loads")).containsExactly("{\"sum\":1.5}");
         Rows.run(sql, "DROP LIVE QUERY loads");
+    }
+
+    @Test
+    void aFewValuesOfAnotherKindDoNotChangeTheTypeOfARunningQuerysColumn() throws Exception {
+        node.topic("levels", "{'n':1}");
+        Rows.run(sql, "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE SELECT 2 * n FROM levels WHERE n > 0");
+
+        write("levels", "{'n':'low'}", "{'n':'high'}", "{'n':'off'}", "{'n':2}");
+
+        assertThat(Rows.of(sql, "FETCH 1 FROM c")).containsExactly("4");
+    }
+
+    @Test
+    void aWindowHasTheRecordsOfAPartitionThatWasJustAdded() throws Exception {
+        node.topic("visits", "{'t':0}", "{'t':1000}");
+        Rows.run(
+                sql,
+                "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE WITH (start = 'earliest', lateness = '0 s', idle = '1 hour')"
+                        + " SELECT count(*) FROM tumble(visits, t, interval '1 second') GROUP BY window_end");
+        assertThat(Rows.of(sql, "FETCH 1 FROM c")).containsExactly("1");
+
+        try (Admin admin = node.client.admin()) {
+            admin.call(
+                    Methods.ADD_PARTITIONS,
+                    AddPartitionsRequest.newBuilder()
+                            .setName("visits")
+                            .setTotal(2)
+                            .build());
+        }
+        for (int partition : new int[] {1, 0})
+            node.write(Stream.of(1500, 2000)
+                    .map(time ->
+                            ProducerRecord.of("visits", "{\"t\":" + time + "}").withPartition(partition))
+                    .toList());
+
+        assertThat(Rows.of(sql, "FETCH 1 FROM c")).containsExactly("3");
     }
 
     @Test

@@ -63,7 +63,7 @@ final class BatchTable {
         duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + select);
         batch = List.of();
         if (problems.records() == 0) return problems;
-        for (PartitionRecords partition : records) partition.getRecordsList().forEach(topic.survey()::add);
+        for (PartitionRecords partition : records) partition.getRecordsList().forEach(topic.survey()::widen);
         if (!topic.table().equals(table)) throw new ColumnsChanged();
         return problems;
     }

@@ -83,9 +83,12 @@ final class WindowProgress {
     /** Runs {@code emit} if windows with rows have closed. */
     void close(Feed feed, Runnable emit) {
         Supplier<Boolean> isRefreshed = Suppliers.memoize(feed::refresh);
-        long closedNow = windows.closedAt(watermark.at(
-                now(), feed.positions().size(), partition -> isRefreshed.get() && feed.isDrained(partition)));
+        int partitions = feed.positions().size();
+        long closedNow = windows.closedAt(
+                watermark.at(now(), partitions, partition -> isRefreshed.get() && feed.isDrained(partition)));
         if (closedNow <= closed) return;
+        // A partition that was just added may have records of the closing windows.
+        if (isRefreshed.get() && feed.positions().size() > partitions) return;
         if (!marks.isEmpty()) {
             windows.showDue(closed, closedNow);
             emit.run();

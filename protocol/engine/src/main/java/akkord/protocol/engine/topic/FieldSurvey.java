@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,27 +49,56 @@ public final class FieldSurvey {
     }
 
     /** The fields that the value's schema declares count as declared, whatever their values are. */
-    public void add(FetchedRecord record) {
+    void add(FetchedRecord record) {
+        add(record, value -> true);
+    }
+
+    /**
+     * Adds new fields and widens types, but ignores values of another kind than their column. A live query surveys only the batches
+     * that have such values, so counting them would let a few outvote the others.
+     */
+    public void widen(FetchedRecord record) {
+        add(record, this::hasKindOfColumn);
+    }
+
+    private boolean hasKindOfColumn(Seen value) {
+        FieldSummary.Builder field = fields.get(value.name());
+        if (field == null || field.getBooleans() + field.getNumbers() + field.getStrings() + field.getNested() == 0)
+            return true;
+        return switch (FieldType.of(field).kind()) {
+            case BOOLEAN -> value.token().isBoolean();
+            case INTEGER, DOUBLE, DECIMAL -> value.token().isNumeric();
+            case TEXT, FORMATTED -> value.token() == JsonToken.VALUE_STRING;
+            case JSON -> value.token().isStructStart();
+        };
+    }
+
+    private void add(FetchedRecord record, Predicate<Seen> counts) {
         hasEncodedKeys = hasEncodedKeys || decoder.key(record) != null;
         RecordDecoder.Decoded decoded = decoder.value(record);
         byte[] json = decoded == null ? record.getValue().toByteArray() : decoded.json();
         seen.clear();
         if (json == null || !JsonObjects.read(json, this::see)) return;
         if (decoded != null) {
-            declare(decoded.fields());
+            declare(decoded.fields(), counts);
             Set<String> declared = decoded.fields().stream().map(Field::name).collect(Collectors.toSet());
             seen.removeIf(value -> declared.contains(value.name()));
         }
-        for (Seen value : seen) count(value, "");
+        for (Seen value : seen) if (counts.test(value)) count(value, "");
     }
 
     void declare(List<Field> declared) {
+        declare(declared, value -> true);
+    }
+
+    private void declare(List<Field> declared, Predicate<Seen> counts) {
         for (Field field : declared)
-            count(
-                    sample(field),
-                    FieldType.STRINGS.containsKey(field.kind().name())
-                            ? field.kind().name()
-                            : "");
+            if (counts.test(sample(field)))
+                count(
+                        sample(field),
+                        FieldType.STRINGS.containsKey(field.kind().name())
+                                ? field.kind().name()
+                                : "");
     }
 
     boolean hasEncodedKeys() {
