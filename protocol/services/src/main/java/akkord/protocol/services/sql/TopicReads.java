@@ -7,6 +7,7 @@ import akka.stream.Attributes;
 import akka.stream.StreamDetachedException;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.engine.CallResult;
 import akkord.protocol.grpc.engine.NodeCall;
@@ -15,6 +16,8 @@ import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.engine.TopicState;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.ListTopicsResponse;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryResponse;
@@ -30,12 +33,14 @@ import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.sql.process.EngineCalls;
 import com.google.common.cache.Cache;
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -47,6 +52,9 @@ final class TopicReads implements EngineCalls {
     private final Rights rights;
     private final Cache<String, TopicColumns> columns;
     private final Map<Integer, SinkQueueWithCancel<QueryResponse>> queries = new HashMap<>();
+
+    /** The id that each topic had when the statement first described it. The statement's offsets hold only for that topic. */
+    private final Map<String, TopicId> ids = new ConcurrentHashMap<>();
 
     /** @param columns by topic id; shared by all statements */
     TopicReads(SqlContext context, CallerServices caller, Cache<String, TopicColumns> columns) {
@@ -83,13 +91,35 @@ final class TopicReads implements EngineCalls {
         return switch (call.getKindCase()) {
             case LIST_TOPICS -> completedFuture(Optional.of(readableTopics()));
             case DESCRIBE_TOPIC -> describe(call.getDescribeTopic()).thenApply(Optional::of);
-            case FETCH -> caller.service(Fetch.class).fetch(call.getFetch()).thenApply(Optional::of);
+            case FETCH -> fetch(call.getFetch()).thenApply(Optional::of);
             case SCHEMA ->
                 new SchemaReads(context, rights).find(call.getSchema()).thenApply(Optional::of);
-            case QUERY -> open(call, context.system()).pull();
+            case QUERY -> query(call);
             case NEXT -> Objects.requireNonNull(queries.get(call.getId())).pull();
             default -> throw new IllegalArgumentException("no result for " + call.getKindCase());
         };
+    }
+
+    private CompletionStage<FetchResponse> fetch(FetchRequest request) {
+        return caller.service(Fetch.class).fetch(request).thenApply(response -> {
+            response.getPartitionsList().forEach(partition -> checkNotRecreated(partition.getTopic()));
+            return response;
+        });
+    }
+
+    /** Fetches and queries name a topic, so check after their start which topic has that name. */
+    private void checkNotRecreated(String name) {
+        if (!context.leaders().topic(name).id().equals(ids.get(name)))
+            throw Status.OUT_OF_RANGE
+                    .withDescription("the topic \"" + name + "\" was deleted and created anew")
+                    .asRuntimeException();
+    }
+
+    private CompletionStage<Optional<QueryResponse>> query(NodeCall call) {
+        return open(call, context.system()).pull().thenApply(first -> {
+            call.getQuery().getTopicsList().forEach(topic -> checkNotRecreated(topic.getName()));
+            return first;
+        });
     }
 
     private SinkQueueWithCancel<QueryResponse> open(NodeCall call, ActorSystem<?> system) {
@@ -112,6 +142,7 @@ final class TopicReads implements EngineCalls {
     private CompletionStage<TopicState> describe(String name) {
         rights.require(Operation.READ, Resource.topic(name));
         TopicImage topic = context.leaders().topic(name);
+        ids.putIfAbsent(name, topic.id());
         String id = topic.id().toString();
         // Read before the bounds, so that the columns cover no offset beyond them.
         TopicColumns known = Objects.requireNonNullElse(
