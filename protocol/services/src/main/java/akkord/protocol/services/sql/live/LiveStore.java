@@ -1,6 +1,7 @@
 package akkord.protocol.services.sql.live;
 
 import akka.pattern.Patterns;
+import akka.stream.javadsl.Sink;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.engine.LiveDefinition;
@@ -14,6 +15,10 @@ import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.grpc.v1.QueriedTopic;
+import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.grpc.v1.QueryProgress;
+import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.metadata.NodeStatus;
@@ -31,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +135,7 @@ final class LiveStore {
         Map<String, V> values = new TreeMap<>();
         if (!exists()) return values;
         TopicCalls.Bounds bounds = bounds(partition);
-        long end = isExact ? bounds.highWatermark() : bounds.end();
+        long end = isExact ? committedEnd(partition) : bounds.end();
         long deadline =
                 System.nanoTime() + Duration.ofMillis(2 * TRANSACTION_MILLIS).toNanos();
         for (long offset = bounds.start(); offset < end; ) {
@@ -164,12 +170,29 @@ final class LiveStore {
     /** Waits out a change of leader. */
     private TopicCalls.Bounds bounds(TopicPartition partition) throws InterruptedException {
         TopicCalls topics = new TopicCalls(context.own());
-        return Objects.requireNonNull(await(Patterns.retry(
-                        () -> topics.allBounds(List.of(partition)),
-                        LEADER_ATTEMPTS,
-                        Duration.ofMillis(POLL_MILLIS),
-                        context.system()))
-                .get(partition));
+        return Objects.requireNonNull(
+                retried(() -> topics.allBounds(List.of(partition))).get(partition));
+    }
+
+    /**
+     * The high watermark. A new leader that still waits for its replicas gives a fetch an older one after two seconds, which would
+     * hide the last checkpoints. A query is refused until the leader knows it.
+     */
+    private long committedEnd(TopicPartition partition) throws InterruptedException {
+        QueryRequest beyondTheEnd = QueryRequest.newBuilder()
+                .addTopics(QueriedTopic.newBuilder().setName(partition.topic()).addPartitions(partition.partition()))
+                .setFromOffset(Long.MAX_VALUE)
+                .setUncommitted(true)
+                .build();
+        QueryProgress progress = retried(() ->
+                        context.own().service(Query.class).query(beyondTheEnd).runWith(Sink.head(), context.system()))
+                .getProgress(0);
+        if (progress.hasError()) throw CallFailure.of(progress.getError());
+        return progress.getBelowOffset();
+    }
+
+    private <T> T retried(Callable<CompletionStage<T>> call) throws InterruptedException {
+        return await(Patterns.retry(call, LEADER_ATTEMPTS, Duration.ofMillis(POLL_MILLIS), context.system()));
     }
 
     /** One transactional producer with the node's rights. After a failure it is not used again. */
