@@ -43,6 +43,11 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
         LiveDefinition apply(Map<String, LiveDefinition> all) throws InterruptedException;
     }
 
+    @FunctionalInterface
+    private interface Transaction {
+        void run() throws InterruptedException;
+    }
+
     void create(LiveStatement.Create statement, SqlRequest request) throws InterruptedException {
         Feature.LIVE_QUERIES
                 .refusalAt(context.metadata().image().featureLevel())
@@ -91,11 +96,14 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
         if (statement.mayBeMissing() && !before.containsKey(name)) return;
         String id = find(name, before).getId();
         change(name, all -> all.containsKey(name) && !all.get(name).getId().equals(id) ? all.get(name) : null);
-        LiveStore.Writer fence = store.writerOf(name);
-        // A query that was created under the name meanwhile keeps its status.
-        if (store.definitions().containsKey(name)) return;
-        fence.put(LiveStore.STATUSES, name, null);
-        fence.commit();
+        // The fenced runner fences this writer in turn, before it sees that its query is gone.
+        retryIfFenced(() -> {
+            LiveStore.Writer fence = store.writerOf(name);
+            // A query that was created under the name meanwhile keeps its status.
+            if (store.definitions().containsKey(name)) return;
+            fence.put(LiveStore.STATUSES, name, null);
+            fence.commit();
+        });
     }
 
     /** Its owner may, and whoever may alter the cluster. */
@@ -169,11 +177,17 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
     }
 
     private void change(String name, Change change) throws InterruptedException {
+        retryIfFenced(() -> {
+            LiveStore.Writer writer = store.writerOfDefinitions();
+            writer.put(LiveStore.DEFINITIONS, name, change.apply(store.definitions()));
+            writer.commit();
+        });
+    }
+
+    private static void retryIfFenced(Transaction transaction) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                LiveStore.Writer writer = store.writerOfDefinitions();
-                writer.put(LiveStore.DEFINITIONS, name, change.apply(store.definitions()));
-                writer.commit();
+                transaction.run();
                 return;
             } catch (CallFailure failure) {
                 if (attempt == ATTEMPTS
