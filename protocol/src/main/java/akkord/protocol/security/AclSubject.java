@@ -15,9 +15,14 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
     /** A suffix that makes a name match no literal pattern. */
     private static final String UNNAMED = "\0";
 
-    /** No ACL of the resource denies it, and one allows it. */
+    /** As {@link #mayByAcls}, but never for the topic of live queries. */
     public boolean may(Operation operation, Resource resource, Acls acls) {
         if (resource.type() == ResourceType.TOPIC && resource.name().equals(TopicName.LIVE_QUERIES)) return false;
+        return mayByAcls(operation, resource, acls);
+    }
+
+    /** No ACL of the resource denies it, and one allows it. */
+    public boolean mayByAcls(Operation operation, Resource resource, Acls acls) {
         List<ResourcePattern> patterns = acls.patternsOf(resource);
         if (patterns.isEmpty()) return allowedWithoutAcls;
         boolean allowed = false;

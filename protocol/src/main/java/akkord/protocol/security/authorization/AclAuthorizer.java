@@ -2,6 +2,7 @@ package akkord.protocol.security.authorization;
 
 import akkord.protocol.config.AllowedValues;
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.TopicName;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.security.AclSubject;
@@ -15,6 +16,7 @@ import akkord.protocol.security.Rights;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,15 @@ public final class AclAuthorizer implements Authorizer {
     private final Set<String> superUsers;
     private final boolean allowedWithoutAcls;
     private final Supplier<Acls> acls;
+    private final BooleanSupplier hasOwnLiveQueriesTopic;
 
     public AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls) {
+        this(settings, acls, () -> false);
+    }
+
+    /** @param hasOwnLiveQueriesTopic whether a user created a topic of that name before the name was reserved */
+    AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls, BooleanSupplier hasOwnLiveQueriesTopic) {
+        this.hasOwnLiveQueriesTopic = hasOwnLiveQueriesTopic;
         this.superUsers = Set.copyOf(AllowedValues.Principals.of(text(settings, "super.users")));
         this.allowedWithoutAcls = settings.flag("allow.everyone.if.no.acl.found");
         this.acls = acls;
@@ -33,7 +42,10 @@ public final class AclAuthorizer implements Authorizer {
     /** {@link Authorizer#NONE} unless {@code authorizer.class.name} is set. */
     public static Authorizer of(BrokerSettings settings, MetadataCache metadata) {
         return isEnabledBy(settings)
-                ? new AclAuthorizer(settings, () -> metadata.image().security().acls())
+                ? new AclAuthorizer(settings, () -> metadata.image().security().acls(), () -> metadata.image()
+                        .topic(TopicName.LIVE_QUERIES)
+                        .filter(topic -> !topic.internal())
+                        .isPresent())
                 : NONE;
     }
 
@@ -83,7 +95,14 @@ public final class AclAuthorizer implements Authorizer {
 
         @Override
         public boolean allows(Operation operation, Resource resource) {
-            return subject == null || subject.may(operation, resource, acls.get());
+            return may(operation, resource, acls.get());
+        }
+
+        private boolean may(Operation operation, Resource resource, Acls now) {
+            if (subject == null) return true;
+            return resource.name().equals(TopicName.LIVE_QUERIES) && hasOwnLiveQueriesTopic.getAsBoolean()
+                    ? subject.mayByAcls(operation, resource, now)
+                    : subject.may(operation, resource, now);
         }
 
         @Override
@@ -101,7 +120,7 @@ public final class AclAuthorizer implements Authorizer {
             Acls now = acls.get();
             Verdict known = latest;
             if (known != null && known.answers(now, operation, resource)) return known.allowed();
-            boolean allowed = subject == null || subject.may(operation, resource, now);
+            boolean allowed = may(operation, resource, now);
             latest = new Verdict(now, operation, resource, allowed);
             AuditLog.write(caller, request, operation, resource, allowed);
             return allowed;

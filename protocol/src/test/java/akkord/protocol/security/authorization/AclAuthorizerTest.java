@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.TopicName;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.Acls;
 import akkord.protocol.security.Authorizer;
@@ -14,6 +15,7 @@ import akkord.protocol.security.Resource;
 import akkord.protocol.security.ResourcePattern;
 import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,19 @@ class AclAuthorizerTest {
         assertThat(alice.allowsAll(READ, ResourceType.TOPIC)).isTrue();
         add(ResourcePattern.prefix(ResourceType.TOPIC, "pay"), Acl.Permission.DENY);
         assertThat(alice.allowsAll(READ, ResourceType.TOPIC)).isFalse();
+    }
+
+    @Test
+    void aclsOpenTheTopicOfLiveQueriesOnlyIfAUserCreatedItInAnEarlierVersion() {
+        Resource topic = Resource.topic(TopicName.LIVE_QUERIES);
+        Caller alice = new Caller("User:alice", InetAddress.getLoopbackAddress(), false);
+        Rights upgraded = new AclAuthorizer(BrokerSettings.DEFAULTS, () -> acls, () -> true).rights(alice, "test");
+        assertThat(upgraded.authorize(READ, topic)).isFalse();
+
+        add(ResourcePattern.literal(ResourceType.TOPIC, "*"), Acl.Permission.ALLOW);
+
+        assertThat(upgraded.authorize(READ, topic)).isTrue();
+        assertThat(authorizer.rights(alice, "test").authorize(READ, topic)).isFalse();
     }
 
     private void add(ResourcePattern pattern, Acl.Permission permission) {
