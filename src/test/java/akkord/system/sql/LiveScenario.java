@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 
 /**
  * Named live queries of each kind over generated clicks, whose results must equal the same queries at rest. The clicks come in
- * bursts of five minutes of event time, in random order, so none is later than the queries' lateness.
+ * bursts of five minutes of event time, in random order, so none is later than the queries' lateness, even
+ * if a failover holds a part of a burst back for minutes while event time goes on with the clock.
  */
 public final class LiveScenario {
 
@@ -51,7 +52,8 @@ public final class LiveScenario {
     public void start(RunningNode node) throws Exception {
         System.out.println("LiveScenario: -Dseed=" + seed);
         try (Admin admin = Akkord.at(node.server()).admin()) {
-            admin.createTopic("clicks", 3);
+            // Retention would delete the clicks, whose timestamps are old.
+            admin.createTopic("clicks", 3, 0, Map.of("retention.ms", "-1"));
             admin.createTopic("visitors", 2);
         }
         SqlNode.write(
@@ -62,7 +64,7 @@ public final class LiveScenario {
                         .toList());
         burst(node);
         QUERIES.forEach((name, query) ->
-                sql(node, "CREATE LIVE QUERY " + name + " WITH (lateness = '6 minutes', idle = '500 ms') AS " + query));
+                sql(node, "CREATE LIVE QUERY " + name + " WITH (lateness = '9 minutes', idle = '500 ms') AS " + query));
     }
 
     public void burst(RunningNode node) throws Exception {
