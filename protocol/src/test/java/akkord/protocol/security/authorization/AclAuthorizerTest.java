@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.TopicName;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclSubject;
 import akkord.protocol.security.Acls;
@@ -16,6 +17,7 @@ import akkord.protocol.security.Resource;
 import akkord.protocol.security.ResourcePattern;
 import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,19 @@ class AclAuthorizerTest {
         assertThat(alice.allows(READ, state)).isFalse();
         add(ResourcePattern.literal(ResourceType.TOPIC, topic), Acl.Permission.ALLOW);
         assertThat(alice.allows(READ, state)).isTrue();
+    }
+
+    @Test
+    void aclsOpenTheTopicOfLiveQueriesOnlyIfAUserCreatedItInAnEarlierVersion() {
+        Resource topic = Resource.topic(TopicName.LIVE_QUERIES);
+        Caller alice = new Caller("User:alice", InetAddress.getLoopbackAddress(), false);
+        Rights upgraded = new AclAuthorizer(BrokerSettings.DEFAULTS, () -> acls, () -> true).rights(alice, "test");
+        assertThat(upgraded.authorize(READ, topic)).isFalse();
+
+        add(ResourcePattern.literal(ResourceType.TOPIC, "*"), Acl.Permission.ALLOW);
+
+        assertThat(upgraded.authorize(READ, topic)).isTrue();
+        assertThat(authorizer.rights(alice, "test").authorize(READ, topic)).isFalse();
     }
 
     private void add(ResourcePattern pattern, Acl.Permission permission) {
