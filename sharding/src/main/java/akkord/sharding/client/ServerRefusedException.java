@@ -17,14 +17,24 @@ public final class ServerRefusedException extends RuntimeException {
             Pattern.compile("Network closed for unknown reason|Connection reset|Broken pipe");
 
     private final Status.Code code;
+    private final boolean isConnectionFailure;
 
     public ServerRefusedException(Status.Code code, String message) {
+        this(code, message, false);
+    }
+
+    private ServerRefusedException(Status.Code code, String message, boolean isConnectionFailure) {
         super(message);
         this.code = code;
+        this.isConnectionFailure = isConnectionFailure;
     }
 
     static ServerRefusedException of(Status status, ServerAddress server) {
-        return new ServerRefusedException(status.getCode(), sentence(status, server));
+        boolean isConnectionFailure = status.getCode() == Status.Code.UNAVAILABLE
+                && (status.getCause() != null
+                        || HUNG_UP.matcher(String.valueOf(status.getDescription()))
+                                .lookingAt());
+        return new ServerRefusedException(status.getCode(), sentence(status, server), isConnectionFailure);
     }
 
     /** Converts the failure of part of a request, or of one request of a stream. */
@@ -36,6 +46,11 @@ public final class ServerRefusedException extends RuntimeException {
     /** The gRPC status code. */
     public Status.Code code() {
         return code;
+    }
+
+    /** Whether the connection broke or could not be made, as opposed to a refusal by the node. */
+    public boolean isConnectionFailure() {
+        return isConnectionFailure;
     }
 
     private static String sentence(Status status, ServerAddress server) {

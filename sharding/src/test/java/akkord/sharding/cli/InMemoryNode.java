@@ -5,6 +5,8 @@ import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.ConsumeResponse;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CreateTopicResponse;
+import akkord.protocol.grpc.v1.DecodeRecordsRequest;
+import akkord.protocol.grpc.v1.DecodeRecordsResponse;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
@@ -25,6 +27,7 @@ import akkord.protocol.grpc.v1.RecordPosition;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.sharding.client.Methods;
+import akkord.sharding.client.PayloadMethods;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -84,6 +87,10 @@ final class InMemoryNode implements AutoCloseable {
     /** Plays the member of a group. */
     BiConsumer<ConsumeRequest, ServerCall<?, ConsumeResponse>> member = (request, call) -> {};
 
+    /** Answers requests to decode records; at first like a node without that service. */
+    BiConsumer<DecodeRecordsRequest, ServerCall<?, DecodeRecordsResponse>> decoder =
+            (request, call) -> call.close(Status.UNIMPLEMENTED, new Metadata());
+
     InMemoryNode() throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(ServerServiceDefinition.builder("akkord.v1.Topics")
@@ -95,6 +102,7 @@ final class InMemoryNode implements AutoCloseable {
                 .addService(service(Methods.PRODUCE_STREAM, this::produce))
                 .addService(service(Methods.FETCH_STREAM, this::fetch))
                 .addService(transactions.service())
+                .addService(service(PayloadMethods.DECODE, (request, call) -> decoder.accept(request, call)))
                 .addService(service(Methods.CONSUME, (request, call) -> member.accept(request, call)))
                 .build()
                 .start();

@@ -40,6 +40,12 @@ function query(topic, filter) {
   };
 }
 
+/** A warning, if the node could not decode records for the search. */
+function searchedAsStored(progress) {
+  const reason = progress.find((part) => part.notDecodedReason)?.notDecodedReason;
+  return reason ? { message: `Records are searched and shown as they are stored: ${reason}` } : undefined;
+}
+
 /** Gives all that has been found so far, again and again, with how far the search is. */
 export async function* search(topic, filter, limit, signal) {
   let records = [];
@@ -52,6 +58,7 @@ export async function* search(topic, filter, limit, signal) {
     for (const part of answer.progress) progress.set(part.partition, part);
     const parts = [...progress.values()];
     const unreadable = sum(parts, (part) => part.unreadableBatches);
+    undecoded ??= searchedAsStored(answer.progress);
     yield {
       records,
       searched: sum(parts, (part) => +part.bytesRead + +part.bytesSkipped),
@@ -134,6 +141,7 @@ export class Tail {
       for await (const answer of stream('Query/Query', request, signal)) {
         news.records.push(...answer.records.map((found) => placed(partition, found.record)));
         error ??= answer.progress.find((part) => part.error)?.error;
+        news.error ??= searchedAsStored(answer.progress);
       }
       if (error) news.error = error;
       else searched.push([partition, end]);

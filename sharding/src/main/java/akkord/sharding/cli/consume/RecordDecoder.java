@@ -13,9 +13,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Has the node decode the keys and values that name a schema. Other records cost no request. */
+/**
+ * Has the node decode the keys and values that name a schema. Other records cost no request. If the node refuses, records are printed
+ * as they are stored.
+ */
 public final class RecordDecoder {
 
     private static final int REQUEST_BYTES = 256 << 10;
@@ -24,11 +28,15 @@ public final class RecordDecoder {
     /** A node takes no larger request, unless its {@code akkord.grpc.max-message-size} is raised. */
     private static final int RECORD_BYTES_MAX = 7 << 20;
 
+    /** How long no request is sent after a refusal that may pass, such as an unavailable registry. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final PrintWriter err;
     private final boolean decodesKeys;
     private final boolean decodesValues;
     private @Nullable AkkordClient client;
     private boolean isOff;
+    private long pausedUntilNanos = System.nanoTime();
     private boolean hasWarned;
 
     /** @param format only the parts that it prints are decoded */
@@ -42,6 +50,7 @@ public final class RecordDecoder {
     /** Call it for each new connection. */
     public void use(AkkordClient connected) {
         client = connected;
+        pausedUntilNanos = System.nanoTime();
     }
 
     public Cursor over(List<FetchedRecord> records) {
@@ -62,7 +71,8 @@ public final class RecordDecoder {
         public DecodedRecord at(int index) {
             if (isOff) return DecodedRecord.getDefaultInstance();
             if (index >= first + decoded.size()) {
-                if (!mayHaveSchema(records.get(index))) return DecodedRecord.getDefaultInstance();
+                if (!mayHaveSchema(records.get(index)) || System.nanoTime() - pausedUntilNanos < 0)
+                    return DecodedRecord.getDefaultInstance();
                 first = index;
                 decoded = decode(records.subList(index, records.size()));
             }
@@ -102,15 +112,17 @@ public final class RecordDecoder {
             if (client == null) throw new IllegalStateException("the decoder has no connection");
             return client.call(PayloadMethods.DECODE, request.build()).getRecordsList();
         } catch (ServerRefusedException refused) {
-            // An older node has no registry.
-            if (refused.code() == Status.Code.PERMISSION_DENIED)
-                warn("records are not decoded: " + refused.getMessage());
-            else if (refused.code() != Status.Code.UNIMPLEMENTED) throw refused;
+            // The caller reconnects, and reads these records again.
+            if (refused.isConnectionFailure()) throw refused;
+            boolean isOlderNode = refused.code() == Status.Code.UNIMPLEMENTED;
+            if (!isOlderNode)
+                warn("records that may have a schema are printed as they are stored: " + refused.getMessage());
+            isOff = isOlderNode || refused.code() == Status.Code.PERMISSION_DENIED;
+            pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while records were decoded", interrupted);
         }
-        isOff = true;
         return List.of(DecodedRecord.getDefaultInstance());
     }
 

@@ -30,6 +30,7 @@ final class MatchPrinter {
     private final PrintWriter err;
     private final Function<String, RecordFormat> formats;
     private final RecordDecoder decoder;
+    private boolean hasWarnedOfStoredBytes;
     private final boolean shown;
     private final Map<String, RecordFormat> byTopic = new HashMap<>();
     private final Map<String, Long> left = new HashMap<>();
@@ -106,6 +107,13 @@ final class MatchPrinter {
         if (progress.getUnreadableBatches() > 0)
             tell(partition + " has " + Quantities.count(progress.getUnreadableBatches(), "batch", "batches")
                     + " that cannot be read and may contain matches.");
+        if (!progress.getNotDecodedReason().isEmpty() && !hasWarnedOfStoredBytes) {
+            hasWarnedOfStoredBytes = true;
+            end();
+            err.println("akkord: records that may have a schema are searched as they are stored: "
+                    + progress.getNotDecodedReason());
+            err.flush();
+        }
     }
 
     private void tell(String what) {

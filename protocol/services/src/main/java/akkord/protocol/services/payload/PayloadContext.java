@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 /** What this package needs from its node, and the settings of {@code akkord.payloads}. */
 public record PayloadContext(
         SchemaRegistry registry,
+        RegistryOutage outage,
         SchemaParser parser,
         Executor executor,
         Duration timeMax,
@@ -32,6 +33,7 @@ public record PayloadContext(
         Config config = root.getConfig("akkord.payloads");
         return new PayloadContext(
                 registry,
+                new RegistryOutage(),
                 new SchemaParser(SchemaLimits.from(root)),
                 executor,
                 config.getDuration("time-max"),

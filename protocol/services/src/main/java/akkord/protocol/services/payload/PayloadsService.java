@@ -113,7 +113,7 @@ public final class PayloadsService implements Payloads {
         private long bytesLeft;
 
         Decoding(PayloadContext context, DecodeRecordsRequest request) {
-            this.session = new SchemaSession(context);
+            this.session = SchemaSession.forDecoding(context);
             this.request = request;
             this.keys = new PartDecoder(session, RecordPart.KEY, style(request.getStyle()), context.unknownIdsMax());
             this.values =

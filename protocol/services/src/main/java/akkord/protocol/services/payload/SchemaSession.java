@@ -42,6 +42,7 @@ final class SchemaSession {
 
     private final PayloadContext context;
     private final SchemaLookup lookup;
+    private final boolean failsFast;
     private final Map<SchemaId, CompletableFuture<Optional<ResolvedSchema>>> byId = new HashMap<>();
     private final Map<String, CompletableFuture<Optional<ResolvedSchema>>> latest = new HashMap<>();
     private final Map<Membership, CompletableFuture<Boolean>> memberships = new HashMap<>();
@@ -50,8 +51,18 @@ final class SchemaSession {
     private long startCpuNanos;
 
     SchemaSession(PayloadContext context) {
+        this(context, false);
+    }
+
+    private SchemaSession(PayloadContext context, boolean failsFast) {
         this.context = context;
         this.lookup = context.registry().lookup();
+        this.failsFast = failsFast;
+    }
+
+    /** A session whose lookups fail quickly during a {@link RegistryOutage}. */
+    static SchemaSession forDecoding(PayloadContext context) {
+        return new SchemaSession(context, true);
     }
 
     /** Runs the task on the context's threads, again after each {@link Pending}. */
@@ -113,9 +124,10 @@ final class SchemaSession {
         if (id instanceof SchemaId.Numeric numeric && numeric.id() <= 0) return Optional.empty();
         return now(byId.computeIfAbsent(
                 id,
-                first -> id instanceof SchemaId.Guid guid
-                        ? lookup.byGuid(guid.guid())
-                        : lookup.byId(((SchemaId.Numeric) id).id())));
+                first -> limited(
+                        id instanceof SchemaId.Guid guid
+                                ? lookup.byGuid(guid.guid())
+                                : lookup.byId(((SchemaId.Numeric) id).id()))));
     }
 
     boolean wasAskedFor(SchemaId id) {
@@ -127,12 +139,15 @@ final class SchemaSession {
     }
 
     boolean isVersionOf(String subject, int id) {
-        return now(memberships.computeIfAbsent(new Membership(subject, id), first -> lookup.contains(subject, id)));
+        return now(memberships.computeIfAbsent(
+                new Membership(subject, id), first -> limited(lookup.contains(subject, id))));
     }
 
     /** Always asks the registry. */
     List<String> subjectsOf(int id) {
-        return now(versions.computeIfAbsent(id, first -> context.registry().versions(VersionFilter.ofId(id)))).stream()
+        return now(versions.computeIfAbsent(
+                        id, first -> limited(context.registry().versions(VersionFilter.ofId(id)))))
+                .stream()
                 .map(SubjectVersion::subject)
                 .distinct()
                 .toList();
@@ -146,6 +161,10 @@ final class SchemaSession {
         } catch (InvalidSchemaException unusable) {
             throw new InvalidPayloadException("the schema cannot be used: " + unusable.getMessage());
         }
+    }
+
+    private <T> CompletableFuture<T> limited(CompletableFuture<T> answer) {
+        return failsFast ? context.outage().limit(answer) : answer;
     }
 
     private static <T> T now(CompletableFuture<T> answer) {

@@ -2,25 +2,31 @@ package akkord.protocol.services.payload;
 
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.ErrorCode;
-import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.DecodedPayload;
 import akkord.protocol.schemas.JsonStyle;
 import akkord.protocol.search.DecodedForms;
 import akkord.protocol.services.common.GrpcStatuses;
 import com.google.protobuf.ByteString;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes for the search of one partition, on the query's thread. */
+/**
+ * Decodes for the search of one partition, on the query's thread. After a failed lookup for a key, the remaining keys are searched only
+ * as they are stored; the same holds for values.
+ */
 public final class SearchDecoder implements DecodedForms {
 
     private final SchemaSession session;
     private final PartDecoder keys;
     private final PartDecoder values;
+    private final Set<PartDecoder> stopped = new HashSet<>();
+    private String notDecodedReason = "";
 
     public SearchDecoder(PayloadContext context) {
-        session = new SchemaSession(context);
+        session = SchemaSession.forDecoding(context);
         keys = new PartDecoder(session, RecordPart.KEY, JsonStyle.PLAIN, context.unknownIdsMax());
         values = new PartDecoder(session, RecordPart.VALUE, JsonStyle.PLAIN, context.unknownIdsMax());
     }
@@ -28,6 +34,11 @@ public final class SearchDecoder implements DecodedForms {
     /** The limit of time applies to each step of a search. */
     public void beginStep() {
         session.restartClock();
+    }
+
+    /** Why some records were not decoded; empty unless a lookup in the registry has failed. */
+    public String notDecodedReason() {
+        return notDecodedReason;
     }
 
     @Override
@@ -41,16 +52,16 @@ public final class SearchDecoder implements DecodedForms {
     }
 
     private @Nullable ByteString json(PartDecoder decoder, ByteString bytes, List<RecordHeader> headers) {
+        if (stopped.contains(decoder)) return null;
         try {
             DecodedPayload decoded = session.await(() -> decoder.decode(bytes, headers));
             if (decoded == null) return null;
             session.requireTime(ErrorCode.POLICY_VIOLATION, "decoding the records of one step");
             return decoded.hasJson() ? decoded.getJsonBytes() : null;
         } catch (CompletionException away) {
-            throw new RefusedException(
-                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "the records cannot be decoded now: "
-                            + GrpcStatuses.cause(away).getMessage());
+            stopped.add(decoder);
+            notDecodedReason = String.valueOf(GrpcStatuses.cause(away).getMessage());
+            return null;
         }
     }
 }

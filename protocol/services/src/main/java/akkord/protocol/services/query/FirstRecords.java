@@ -30,7 +30,9 @@ final class FirstRecords {
         QueryResponse some = QueryResponse.newBuilder()
                 .addAllRecords(answer.getRecordsList().subList(0, (int) left))
                 .addAllProgress(answer.getProgressList().stream()
-                        .filter(progress -> progress.hasError() || progress.getUnreadableBatches() > 0)
+                        .filter(progress -> progress.hasError()
+                                || progress.getUnreadableBatches() > 0
+                                || !progress.getNotDecodedReason().isEmpty())
                         .toList())
                 .build();
         left = 0;

@@ -182,6 +182,7 @@ final class LocalQuery {
                 .setBytesSkipped(step.bytesSkipped())
                 .setUnreadableBatches(step.unreadableBatches())
                 .setEnd(isOver);
+        if (decoder != null) progress.setNotDecodedReason(decoder.notDecodedReason());
         if (request.getNewestFirst() && !now.isOver())
             log.maxTimestamp(now.below()).ifPresent(latest -> progress.setLatestLeftMs(latest.timestampMillis()));
         return answer.addProgress(progress).build();

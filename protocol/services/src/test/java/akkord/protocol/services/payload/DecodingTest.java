@@ -1,0 +1,122 @@
+package akkord.protocol.services.payload;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.schema.ResolvedSchema;
+import akkord.protocol.schema.SchemaError;
+import akkord.protocol.schema.SchemaException;
+import akkord.protocol.schema.SchemaLookup;
+import akkord.protocol.schema.SchemaRegistry;
+import akkord.protocol.schema.SchemaReply;
+import akkord.protocol.schema.SchemaRequest;
+import akkord.protocol.schema.SchemaType;
+import akkord.protocol.schema.SubjectVersion;
+import akkord.protocol.schema.VersionFilter;
+import com.google.protobuf.ByteString;
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The test answers for the registry; an id that it has not registered gets no answer. Keys and values are in hex. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class DecodingTest {
+
+    private final Map<Integer, CompletableFuture<Optional<ResolvedSchema>>> schemas = new HashMap<>();
+    private final List<SubjectVersion> versions = new ArrayList<>();
+    private final PayloadContext context = PayloadContext.of(new Registry(), Runnable::run, ConfigFactory.load());
+
+    @Test
+    void aSearchContinuesWithoutTheRegistryAndStillUsesCachedSchemas() {
+        register("t-value", 1, "\"int\"");
+        failLookupOf(2);
+        SearchDecoder search = search();
+
+        assertThat(search.ofKey(ByteString.fromHex("0000000002000000"), List.of()))
+                .isNull();
+        assertThat(search.ofValue(ByteString.fromHex("000000000102"), List.of()))
+                .isEqualTo(ByteString.copyFromUtf8("1"));
+        assertThat(search.notDecodedReason()).isEqualTo("no majority");
+    }
+
+    @Test
+    void afterAFailedLookupOtherSearchesDoNotWaitForTheRegistrysTimeout() {
+        failLookupOf(2);
+        search().ofKey(ByteString.fromHex("0000000002000000"), List.of());
+        SearchDecoder next = search();
+
+        assertThat(next.ofKey(ByteString.fromHex("0000000003000000"), List.of()))
+                .isNull();
+        assertThat(next.notDecodedReason()).contains("does not answer");
+    }
+
+    private SearchDecoder search() {
+        SearchDecoder search = new SearchDecoder(context);
+        search.beginStep();
+        return search;
+    }
+
+    private void failLookupOf(int id) {
+        schemas.put(id, CompletableFuture.failedFuture(new SchemaException(SchemaError.UNAVAILABLE, "no majority")));
+    }
+
+    private void register(String subject, int id, String avro) {
+        versions.add(new SubjectVersion(subject, 1, id, false));
+        schemas.put(
+                id,
+                completedFuture(Optional.of(
+                        new ResolvedSchema(id, new UUID(0, id), SchemaType.AVRO, avro, List.of(), Map.of()))));
+    }
+
+    private final class Registry implements SchemaRegistry, SchemaLookup {
+
+        @Override
+        public SchemaLookup lookup() {
+            return this;
+        }
+
+        @Override
+        public CompletableFuture<Optional<ResolvedSchema>> byId(int id) {
+            return schemas.getOrDefault(id, new CompletableFuture<>());
+        }
+
+        @Override
+        public CompletableFuture<Optional<ResolvedSchema>> byGuid(UUID guid) {
+            return byId((int) guid.getLeastSignificantBits());
+        }
+
+        @Override
+        public CompletableFuture<Boolean> contains(String subject, int id) {
+            return completedFuture(versions.contains(new SubjectVersion(subject, 1, id, false)));
+        }
+
+        @Override
+        public CompletableFuture<List<SubjectVersion>> versions(String subject) {
+            return NONE.lookup().versions(subject);
+        }
+
+        @Override
+        public CompletableFuture<List<SubjectVersion>> versions(VersionFilter filter) {
+            return completedFuture(versions.stream()
+                    .filter(version -> filter.equals(VersionFilter.ofId(version.id())))
+                    .toList());
+        }
+
+        @Override
+        public <R extends SchemaReply> CompletableFuture<R> ask(SchemaRequest.For<R> request) {
+            return NONE.ask(request);
+        }
+
+        @Override
+        public CompletableFuture<Void> invalidate(List<String> subjects, List<Integer> ids) {
+            return NONE.invalidate(subjects, ids);
+        }
+    }
+}

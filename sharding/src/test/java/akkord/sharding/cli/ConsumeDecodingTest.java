@@ -1,0 +1,53 @@
+package akkord.sharding.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.sharding.cli.Commands.Outcome;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(60)
+@Isolated("its commands have the standard streams of the process")
+class ConsumeDecodingTest {
+
+    private static final String LIKE_AN_ID = "\0\0\0\0\1abc";
+
+    private InMemoryNode node;
+
+    @BeforeEach
+    void startANode() throws IOException {
+        node = new InMemoryNode();
+        node.topic("numbers", 1);
+        node.produced("numbers", 0, LIKE_AN_ID);
+        node.produced("numbers", 0, LIKE_AN_ID);
+    }
+
+    @AfterEach
+    void stopIt() {
+        node.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNAVAILABLE, 1", "RESOURCE_EXHAUSTED, 1", "PERMISSION_DENIED, 1", "UNIMPLEMENTED, 0"})
+    void theStoredBytesArePrintedIfTheNodeRefusesToDecode(Status.Code code, int warnings) {
+        node.decoder = (request, call) -> call.close(code.toStatus().withDescription("refused"), new Metadata());
+
+        Outcome outcome = consume();
+
+        assertThat(outcome.exitCode()).isZero();
+        assertThat(outcome.out()).isEqualTo((LIKE_AN_ID + "\n").repeat(2));
+        assertThat(outcome.err().lines().filter(line -> line.endsWith("as they are stored: refused")))
+                .hasSize(warnings);
+    }
+
+    private Outcome consume() {
+        return Commands.run(node, new byte[0], "consume", "numbers", "--from-beginning");
+    }
+}
