@@ -2,12 +2,16 @@ package akkord.sharding.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.grpc.v1.DecodeRecordsResponse;
+import akkord.protocol.grpc.v1.DecodedPayload;
+import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.sharding.cli.Commands.Outcome;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +49,18 @@ class ConsumeDecodingTest {
         assertThat(outcome.out()).isEqualTo((LIKE_AN_ID + "\n").repeat(2));
         assertThat(outcome.err().lines().filter(line -> line.endsWith("as they are stored: refused")))
                 .hasSize(warnings);
+    }
+
+    @Test
+    void theRequestNamesTheTopic() {
+        node.decoder = (request, call) -> InMemoryNode.end(
+                call,
+                DecodeRecordsResponse.newBuilder()
+                        .addRecords(DecodedRecord.newBuilder()
+                                .setValue(DecodedPayload.newBuilder().setJson(request.getTopic())))
+                        .build());
+
+        assertThat(consume().out()).isEqualTo("numbers\nnumbers\n");
     }
 
     private Outcome consume() {

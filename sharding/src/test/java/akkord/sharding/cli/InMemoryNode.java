@@ -243,6 +243,7 @@ final class InMemoryNode implements AutoCloseable {
     private PartitionRecords read(PartitionFetch wanted) {
         List<NewRecord> records = topics.get(wanted.getTopic()).get(wanted.getPartition());
         PartitionRecords.Builder part = PartitionRecords.newBuilder()
+                .setTopic(wanted.getTopic())
                 .setPartition(wanted.getPartition())
                 .setEnd(true);
         long from =

@@ -53,7 +53,7 @@ export async function* search(topic, filter, limit, signal) {
   const progress = new Map();
   for await (const answer of stream('Query/Query', { ...query(topic, filter), maxRecords: limit }, signal)) {
     const fresh = answer.records.map((found) => placed(found.partition, found.record));
-    undecoded ??= await addDecoded(fresh, signal);
+    undecoded ??= await addDecoded(topic, fresh, signal);
     records = records.concat(fresh);
     for (const part of answer.progress) progress.set(part.partition, part);
     const parts = [...progress.values()];
@@ -102,7 +102,7 @@ export class Tail {
     if (!grown.length) return { records: [], skipped: 0 };
     const news = await (isSelective(this.#filter) ? this.#matching(grown, signal) : this.#newest(grown, signal));
     // Each refusal is a line in the audit log.
-    if (!this.#undecoded?.isLasting) this.#undecoded = await addDecoded(news.records, signal);
+    if (!this.#undecoded?.isLasting) this.#undecoded = await addDecoded(this.#topic, news.records, signal);
     news.error ??= this.#undecoded;
     news.records.sort((a, b) => b.timestampMs - a.timestampMs || b.offset - a.offset);
     return news;

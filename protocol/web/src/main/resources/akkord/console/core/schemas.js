@@ -14,14 +14,14 @@ const beginsLikeId = (base64 = '') => base64.length >= 8 && /^A[A-Za-f]/.test(ba
 const size = ({ key = '', value = '' }) => key.length + value.length;
 
 /** Gives each record that names a schema the property `decoded`, a DecodedRecord. Returns the error if the node refuses. */
-export async function addDecoded(records, signal) {
+export async function addDecoded(topic, records, signal) {
   const waiting = records.filter((record) => size(record) <= RECORD_CHARS_MAX
     && (beginsLikeId(record.key) || beginsLikeId(record.value) || idHeaders(record).length > 0));
   try {
     while (waiting.length) {
       let chars = 0;
       const asked = waiting.filter((record, at) => (chars += size(record)) <= REQUEST_CHARS || at === 0);
-      const request = { records: asked.map((record) => ({ key: record.key, value: record.value, headers: idHeaders(record) })) };
+      const request = { topic, records: asked.map((record) => ({ key: record.key, value: record.value, headers: idHeaders(record) })) };
       for (const decoded of (await call('Payloads/Decode', request, signal)).records) waiting.shift().decoded = decoded;
     }
     return undefined;

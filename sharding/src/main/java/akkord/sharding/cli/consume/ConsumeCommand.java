@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "consume",
         description = {
-            "Print records: by default the value of each and a newline, byte for byte.",
-            "A key or value that names a schema of the registry is printed as JSON, unless --raw is given.",
+            "Print records: by default the value of each and a newline.",
+            "A key or value that names a schema of the registry is printed as JSON; all others, and all with --raw, as they are stored.",
             "Ends at the end that the topic has when the command begins, unless --follow is given.",
             "Partitions are read side by side; the order within each is kept.",
             "With --group it reads what its group gives it, commits what it has printed, and goes on until interrupted.",

@@ -53,18 +53,20 @@ public final class RecordDecoder {
         pausedUntilNanos = System.nanoTime();
     }
 
-    public Cursor over(List<FetchedRecord> records) {
-        return new Cursor(records);
+    public Cursor over(String topic, List<FetchedRecord> records) {
+        return new Cursor(topic, records);
     }
 
     /** Decodes the records of one response, many in a request, as they are asked for in ascending order. */
     public final class Cursor {
 
+        private final String topic;
         private final List<FetchedRecord> records;
         private List<DecodedRecord> decoded = List.of();
         private int first;
 
-        private Cursor(List<FetchedRecord> records) {
+        private Cursor(String topic, List<FetchedRecord> records) {
+            this.topic = topic;
             this.records = records;
         }
 
@@ -74,7 +76,7 @@ public final class RecordDecoder {
                 if (!mayHaveSchema(records.get(index)) || System.nanoTime() - pausedUntilNanos < 0)
                     return DecodedRecord.getDefaultInstance();
                 first = index;
-                decoded = decode(records.subList(index, records.size()));
+                decoded = decode(topic, records.subList(index, records.size()));
             }
             DecodedRecord record = decoded.get(index - first);
             warnOfError("key", record.getKey(), records.get(index));
@@ -99,8 +101,8 @@ public final class RecordDecoder {
     }
 
     /** The first of the records, at least one. */
-    private List<DecodedRecord> decode(List<FetchedRecord> records) {
-        DecodeRecordsRequest.Builder request = DecodeRecordsRequest.newBuilder();
+    private List<DecodedRecord> decode(String topic, List<FetchedRecord> records) {
+        DecodeRecordsRequest.Builder request = DecodeRecordsRequest.newBuilder().setTopic(topic);
         long bytes = 0;
         for (FetchedRecord record : records.subList(0, Math.min(records.size(), REQUEST_RECORDS_MAX))) {
             FetchedRecord wanted = mayHaveSchema(record) ? wantedParts(record) : FetchedRecord.getDefaultInstance();

@@ -176,7 +176,7 @@ final class RecordPrinter {
                 unreadable.put(part.getPartition(), part.getError().getMessage());
             else unreadable.remove(part.getPartition());
             noteBacklog(part);
-            RecordDecoder.Cursor decoded = decoder.over(part.getRecordsList());
+            RecordDecoder.Cursor decoded = decoder.over(part.getTopic(), part.getRecordsList());
             for (int index = 0; index < part.getRecordsCount(); index++) {
                 FetchedRecord record = part.getRecords(index);
                 if (isMember && unconfirmed.contains(part.getPartition(), record.getOffset())) {

@@ -1,5 +1,11 @@
 package akkord.sharding.cli.query;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.protocol.grpc.v1.FoundRecord;
 import akkord.protocol.grpc.v1.QueryProgress;
 import akkord.protocol.grpc.v1.QueryRequest;
@@ -82,12 +88,17 @@ final class MatchPrinter {
     private void print(QueryResponse answer) {
         end();
         try {
-            RecordDecoder.Cursor decoded = decoder.over(
-                    answer.getRecordsList().stream().map(FoundRecord::getRecord).toList());
-            for (int index = 0; index < answer.getRecordsCount(); index++) {
-                FoundRecord found = answer.getRecords(index);
+            Map<String, RecordDecoder.Cursor> cursors = new HashMap<>();
+            answer.getRecordsList().stream()
+                    .collect(groupingBy(FoundRecord::getTopic, mapping(FoundRecord::getRecord, toList())))
+                    .forEach((topic, found) -> cursors.put(topic, decoder.over(topic, found)));
+            Map<String, Integer> counts = new HashMap<>();
+            for (FoundRecord found : answer.getRecordsList()) {
+                int index = counts.merge(found.getTopic(), 1, Integer::sum) - 1;
+                DecodedRecord decoded =
+                        requireNonNull(cursors.get(found.getTopic())).at(index);
                 byTopic.computeIfAbsent(found.getTopic(), formats)
-                        .print(found.getPartition(), found.getRecord(), decoded.at(index), 1, out);
+                        .print(found.getPartition(), found.getRecord(), decoded, 1, out);
             }
             out.flush();
         } catch (IOException unexpected) {

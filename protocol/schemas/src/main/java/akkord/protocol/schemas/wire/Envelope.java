@@ -69,6 +69,11 @@ public final class Envelope {
         return schemaId;
     }
 
+    /** Whether the schema is named by a numeric id in the first five bytes, which other binary data may have by chance. */
+    public boolean hasIdInFront() {
+        return header == null && schemaId instanceof SchemaId.Numeric;
+    }
+
     /**
      * @param schema the schema that {@link #schemaId} names
      * @throws InvalidPayloadException if the message indexes are truncated or name no message

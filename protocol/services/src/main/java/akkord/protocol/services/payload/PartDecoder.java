@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class PartDecoder {
 
     private final SchemaSession session;
+    private final String topic;
     private final RecordPart part;
     private final JsonStyle style;
     private final int unknownIdsMax;
@@ -26,14 +27,16 @@ final class PartDecoder {
     /** Other binary data may begin like a schema id, and each unknown id costs a request to the registry. */
     private final Set<SchemaId> unknown = new HashSet<>();
 
-    PartDecoder(SchemaSession session, RecordPart part, JsonStyle style, int unknownIdsMax) {
+    /** @param topic empty if the caller expects schemas, so that every registered id counts */
+    PartDecoder(SchemaSession session, String topic, RecordPart part, JsonStyle style, int unknownIdsMax) {
         this.session = session;
+        this.topic = topic;
         this.part = part;
         this.style = style;
         this.unknownIdsMax = unknownIdsMax;
     }
 
-    /** Null unless the bytes name a registered schema. */
+    /** Null unless the bytes name a registered schema, and that is unlikely to be by chance. */
     @Nullable
     DecodedPayload decode(ByteString bytes, List<RecordHeader> headers) {
         Envelope envelope = part.envelope(bytes, headers);
@@ -44,12 +47,24 @@ final class PartDecoder {
                 .setSchemaType(schema.type().name());
         try {
             Payload payload = envelope.open(session.parsed(schema));
-            decoded.setTypeName(payload.type().name())
-                    .setJsonBytes(UnsafeByteOperations.unsafeWrap(payload.toJson(style)));
+            decoded.setTypeName(payload.type().name());
+            decoded.setJsonBytes(UnsafeByteOperations.unsafeWrap(payload.toJson(style)));
         } catch (InvalidPayloadException wrong) {
             decoded.setError(String.valueOf(wrong.getMessage()));
         }
-        return decoded.build();
+        // An 8-byte number from 2^24 on begins like an id, and its last three bytes match many schemas.
+        boolean mayBeChance =
+                !topic.isEmpty() && envelope.hasIdInFront() && (decoded.hasError() || bytes.size() == Long.BYTES);
+        return mayBeChance && !belongsToTopic(schema.id(), decoded.getTypeName()) ? null : decoded.build();
+    }
+
+    /** Whether the schema is a version, even a soft-deleted one, of a subject that is named after the topic. */
+    private boolean belongsToTopic(int id, String typeName) {
+        String subject = topic + "-" + part.word();
+        // The node's cache answers the common case.
+        if (session.isVersionOf(subject, id)) return true;
+        List<String> subjects = session.subjectsOf(id);
+        return subjects.contains(subject) || subjects.contains(topic + "-" + typeName);
     }
 
     private @Nullable ResolvedSchema find(SchemaId id) {

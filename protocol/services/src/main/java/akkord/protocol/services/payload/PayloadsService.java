@@ -115,9 +115,10 @@ public final class PayloadsService implements Payloads {
         Decoding(PayloadContext context, DecodeRecordsRequest request) {
             this.session = SchemaSession.forDecoding(context);
             this.request = request;
-            this.keys = new PartDecoder(session, RecordPart.KEY, style(request.getStyle()), context.unknownIdsMax());
-            this.values =
-                    new PartDecoder(session, RecordPart.VALUE, style(request.getStyle()), context.unknownIdsMax());
+            this.keys = new PartDecoder(
+                    session, request.getTopic(), RecordPart.KEY, style(request.getStyle()), context.unknownIdsMax());
+            this.values = new PartDecoder(
+                    session, request.getTopic(), RecordPart.VALUE, style(request.getStyle()), context.unknownIdsMax());
             this.bytesLeft = context.decodeResponseBytes();
         }
 

@@ -25,10 +25,10 @@ public final class SearchDecoder implements DecodedForms {
     private final Set<PartDecoder> stopped = new HashSet<>();
     private String notDecodedReason = "";
 
-    public SearchDecoder(PayloadContext context) {
+    public SearchDecoder(PayloadContext context, String topic) {
         session = SchemaSession.forDecoding(context);
-        keys = new PartDecoder(session, RecordPart.KEY, JsonStyle.PLAIN, context.unknownIdsMax());
-        values = new PartDecoder(session, RecordPart.VALUE, JsonStyle.PLAIN, context.unknownIdsMax());
+        keys = new PartDecoder(session, topic, RecordPart.KEY, JsonStyle.PLAIN, context.unknownIdsMax());
+        values = new PartDecoder(session, topic, RecordPart.VALUE, JsonStyle.PLAIN, context.unknownIdsMax());
     }
 
     /** The limit of time applies to each step of a search. */

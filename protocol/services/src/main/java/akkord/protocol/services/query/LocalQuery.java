@@ -58,7 +58,7 @@ final class LocalQuery {
         this.topicId = topicId;
         this.request = request;
         boolean decodes = request.getDecoded() && request.getContainsCount() > 0;
-        this.decoder = decodes ? new SearchDecoder(context.payloads().get()) : null;
+        this.decoder = decodes ? new SearchDecoder(context.payloads().get(), partition.topic()) : null;
         this.conditions = decoder == null
                 ? QueryConditions.of(request)
                 : QueryConditions.of(request).alsoIn(decoder);

@@ -3,6 +3,9 @@ package akkord.protocol.services.payload;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.grpc.v1.DecodeRecordsRequest;
+import akkord.protocol.grpc.v1.DecodedRecord;
+import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
@@ -24,6 +27,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The test answers for the registry; an id that it has not registered gets no answer. Keys and values are in hex. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -57,8 +62,36 @@ class DecodingTest {
         assertThat(next.notDecodedReason()).contains("does not answer");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "t-value,     t,  0000000001046162,   json",
+        "t-string,    t,  0000000001046162,   json",
+        "t-key,       t,  0000000001046162,   none",
+        "other-value, t,  0000000001046162,   none",
+        "other-value, '', 0000000001046162,   json",
+        "other-value, t,  000000000106616263, json",
+        "other-value, t,  000000000104616263, none",
+        "t-value,     t,  000000000104616263, error"
+    })
+    void anIdOfAnotherSubjectCountsOnlyIfTheValueMatchesAndIsNoNumber(
+            String subject, String topic, String value, String expected) {
+        register(subject, 1, "\"string\"");
+
+        DecodedRecord decoded = new PayloadsService(() -> context)
+                .decode(DecodeRecordsRequest.newBuilder()
+                        .setTopic(topic)
+                        .addRecords(FetchedRecord.newBuilder().setValue(ByteString.fromHex(value)))
+                        .build())
+                .toCompletableFuture()
+                .join()
+                .getRecords(0);
+
+        assertThat(decoded.hasValue() ? decoded.getValue().getResultCase().name() : "none")
+                .isEqualToIgnoringCase(expected);
+    }
+
     private SearchDecoder search() {
-        SearchDecoder search = new SearchDecoder(context);
+        SearchDecoder search = new SearchDecoder(context, "t");
         search.beginStep();
         return search;
     }
