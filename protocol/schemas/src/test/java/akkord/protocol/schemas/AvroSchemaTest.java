@@ -99,6 +99,29 @@ class AvroSchemaTest {
                 .isEqualTo("[1,2,3]");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'int'                           | 82 80 80 80 80 00             | written in 6 bytes
+            ['null','int']                  | 80 80 80 80 80 00             | written in 6 bytes
+            'string'                        | 82 80 80 80 80 00 61          | written in 6 bytes
+            'long'                          | 80 80 80 80 80 80 80 80 80 02 | more than 64 bits
+            {'type':'array','items':'int'}  | 03 02 02 04 00                | a size of 1 bytes, but its items have 2
+            {'type':'map','values':'int'}   | 01 08 02 61 02 00             | a size of 4 bytes, but its items have 3
+            """)
+    void anEncodingThatReadersRefuseOrMisreadIsRefused(String schema, String payload, String words) {
+        assertRefused(() -> avro(schema).payloadType().check(hex(payload)), words);
+    }
+
+    @Test
+    void theLongestNumbersAndNestedBlocksWithSizesPass() {
+        assertThat(decode(avro("'int'"), hex("ff ff ff ff 0f"), JsonStyle.PLAIN))
+                .isEqualTo("" + Integer.MIN_VALUE);
+        assertThat(decode(avro("'long'"), hex("ff".repeat(9) + "01"), JsonStyle.PLAIN))
+                .isEqualTo("" + Long.MIN_VALUE);
+        ParsedSchema nested = avro("{'type':'array','items':{'type':'array','items':'int'}}");
+        assertThat(decode(nested, hex("01 08 01 02 02 00 00"), JsonStyle.PLAIN)).isEqualTo("[[1]]");
+    }
+
     @Test
     void topLevelBytesHaveNoLengthAsInConfluentsSerializers() {
         assertThat(encode(avro("'bytes'"), "'QUI='", JsonStyle.PLAIN)).isEqualTo(hex("41 42"));

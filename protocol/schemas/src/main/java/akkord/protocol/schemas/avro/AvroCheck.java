@@ -75,24 +75,42 @@ final class AvroCheck {
 
     private void elements(Schema type, int depth) {
         long index = 0;
-        for (long left = in.block(); left > 0; left = left > 1 ? left - 1 : in.block(), index++) {
-            try {
-                value(type, depth);
-            } catch (InvalidPayloadException wrong) {
-                throw wrong.inElement(index);
+        for (long count = in.block(); count > 0; count = in.block()) {
+            int size = in.blockSize();
+            int start = in.position();
+            for (long i = 0; i < count; i++, index++) {
+                try {
+                    value(type, depth);
+                } catch (InvalidPayloadException wrong) {
+                    throw wrong.inElement(index);
+                }
             }
+            requireBlockSize(size, start);
         }
     }
 
     private void entries(Schema type, int depth) {
-        for (long left = in.block(); left > 0; left = left > 1 ? left - 1 : in.block()) {
-            int key = in.position();
-            in.skipText();
-            try {
-                value(type, depth);
-            } catch (InvalidPayloadException wrong) {
-                throw wrong.inField(new String(in.from(key).bytes(), UTF_8));
+        for (long count = in.block(); count > 0; count = in.block()) {
+            int size = in.blockSize();
+            int start = in.position();
+            for (long i = 0; i < count; i++) {
+                int key = in.position();
+                in.skipText();
+                try {
+                    value(type, depth);
+                } catch (InvalidPayloadException wrong) {
+                    throw wrong.inField(new String(in.from(key).bytes(), UTF_8));
+                }
             }
+            requireBlockSize(size, start);
         }
+    }
+
+    /** A reader that does not need the field skips the block by its stated size. */
+    private void requireBlockSize(int stated, int start) {
+        int actual = in.position() - start;
+        if (stated >= 0 && stated != actual)
+            throw new InvalidPayloadException(
+                    "a block states a size of " + stated + " bytes, but its items have " + actual);
     }
 }

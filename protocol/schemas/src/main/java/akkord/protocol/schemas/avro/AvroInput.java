@@ -7,8 +7,11 @@ import java.util.Arrays;
 /** A cursor over Avro's binary encoding. Unlike the library's decoder it allocates nothing for a length that is too large. */
 final class AvroInput {
 
+    private static final int INT_BYTES_MAX = 5;
+
     private final byte[] bytes;
     private int at;
+    private int blockSize = -1;
 
     AvroInput(byte[] bytes) {
         this.bytes = bytes;
@@ -39,21 +42,32 @@ final class AvroInput {
         long bits = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
             byte next = bytes[skip(1)];
+            if (shift == Long.SIZE - 1 && (next & 0xff) > 1) break;
             bits |= (next & 0x7fL) << shift;
             if (next >= 0) return (bits >>> 1) ^ -(bits & 1);
         }
         throw new InvalidPayloadException("a number has more than 64 bits");
     }
 
-    int int32() {
+    /** A number that readers take as an int, and refuse if it has more bytes than an int needs. */
+    private long shortNumber() {
+        int from = at;
         long number = int64();
+        if (at - from > INT_BYTES_MAX && number == (int) number)
+            throw new InvalidPayloadException("the number " + number + " is written in " + (at - from)
+                    + " bytes; an int has at most " + INT_BYTES_MAX);
+        return number;
+    }
+
+    int int32() {
+        long number = shortNumber();
         if (number != (int) number) throw new InvalidPayloadException(number + " does not fit an int");
         return (int) number;
     }
 
     /** An index into {@code count} branches or symbols. */
     int index(int count, String of) {
-        long index = int64();
+        long index = shortNumber();
         if (index < 0 || index >= count)
             throw new InvalidPayloadException("the index " + index + " is outside of the " + count + " " + of);
         return (int) index;
@@ -67,7 +81,7 @@ final class AvroInput {
     }
 
     int length() {
-        long length = int64();
+        long length = shortNumber();
         if (length < 0) throw new InvalidPayloadException("a length is negative: " + length);
         if (length > remaining()) throw truncated(length);
         return (int) length;
@@ -91,10 +105,16 @@ final class AvroInput {
     /** The number of items in the next block of an array or map; 0 at its end. */
     long block() {
         long count = int64();
+        blockSize = -1;
         if (count >= 0) return count;
         if (count == Long.MIN_VALUE) throw new InvalidPayloadException("a block has too many items");
-        length();
+        blockSize = length();
         return -count;
+    }
+
+    /** The size in bytes that the last {@link #block} has stated; -1 if it has stated none. */
+    int blockSize() {
+        return blockSize;
     }
 
     /** Returns the position of the skipped bytes. */
