@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Publishes the dead letters of temporary queues to their durable dead-letter queues, in order. A letter counts in the memory of the
  * temporary queues until it is written. It is dropped if its queue refuses it for good, or stays unavailable for the answer timeout.
- * Not thread-safe.
+ * A refused batch is halved and published again, until the refused letter is alone. Not thread-safe.
  */
 final class DeadLetterWriter {
 
@@ -38,7 +38,9 @@ final class DeadLetterWriter {
     private static final class Lane {
         final Deque<QueueMessage> letters = new ArrayDeque<>();
         boolean isWriting;
-        /** The tick of the last successful write, or of the lane's first letter. */
+        /** Lowered by a refusal, and doubled by a successful write. */
+        long batchLettersMax = Integer.MAX_VALUE;
+        /** The tick of the last write or refusal, or of the lane's first letter. */
         long progressTick;
 
         long dropped;
@@ -94,7 +96,7 @@ final class DeadLetterWriter {
                 .whenCompleteAsync((done, failure) -> written(queue, lane, batch.size(), failure), executor);
     }
 
-    /** A large letter goes alone, so that its refusal costs no other. */
+    /** A large letter goes alone. */
     private List<QueueMessage> firstBatch(Lane lane) {
         List<QueueMessage> batch = new ArrayList<>();
         long bytes = 0;
@@ -102,18 +104,28 @@ final class DeadLetterWriter {
             bytes += MemoryQueue.heapBytes(letter);
             if (!batch.isEmpty() && bytes > settings.deliveryBytesMax()) break;
             batch.add(letter);
+            if (batch.size() == lane.batchLettersMax) break;
         }
         return batch;
     }
 
     private void written(String queue, Lane lane, int count, @Nullable Throwable failure) {
         lane.isWriting = false;
-        if (failure == null) lane.progressTick = ticks;
-        else {
+        if (failure == null) {
+            lane.progressTick = ticks;
+            lane.batchLettersMax = Math.min(Integer.MAX_VALUE, 2 * lane.batchLettersMax);
+        } else {
             Status status = GrpcStatuses.of(failure);
             boolean isRetriable =
                     status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
             if (isRetriable && ticks - lane.progressTick <= settings.answerTicks()) return;
+            if (!isRetriable) lane.progressTick = ticks;
+            boolean concernsAllLetters = isRetriable || status.getCode() == Status.Code.NOT_FOUND;
+            if (count > 1 && !concernsAllLetters) {
+                lane.batchLettersMax = count / 2;
+                writeNext(queue, lane);
+                return;
+            }
             lane.dropped += count;
             lane.dropReason = String.valueOf(status.getDescription());
         }

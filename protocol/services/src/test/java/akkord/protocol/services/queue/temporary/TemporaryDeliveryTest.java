@@ -153,6 +153,26 @@ class TemporaryDeliveryTest extends QueueCalls {
     }
 
     @Test
+    void onlyTheRefusedDeadLettersOfABatchAreDropped() {
+        List<String> letters = new ArrayList<>();
+        nodes.durable = (queue, messages) -> {
+            List<String> bodies = messages.stream()
+                    .map(letter -> letter.body().toStringUtf8())
+                    .toList();
+            if (bodies.contains("bad"))
+                return CompletableFuture.failedFuture(new RefusedException(ErrorCode.INVALID_RECORD, "no schema"));
+            letters.addAll(bodies);
+            return CompletableFuture.completedFuture(null);
+        };
+        Queues client = declared(temporary().lengthMax(0).deadLetterQueue("dead"));
+        long empty = nodes.held(1, Pool.TEMPORARY_QUEUES);
+        publish(client, "a", "b", "bad", "c", "d", "e", "bad", "bad", "f");
+        nodes.pass(100);
+        assertThat(letters).containsExactly("a", "b", "c", "d", "e", "f");
+        assertThat(nodes.held(1, Pool.TEMPORARY_QUEUES)).isEqualTo(empty);
+    }
+
+    @Test
     void deadLettersForAMissingQueueAreDropped() {
         nodes.durable =
                 (queue, messages) -> CompletableFuture.failedFuture(new RefusedException(QueueHost.unknown(queue)));
