@@ -20,10 +20,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Checks produced records against the schemas that their topic requires, for every door. It stops at the first bad record. */
 public final class SchemaEnforcer implements BatchValidator {
+
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Each turn first decompresses and skips the records that have passed. It lasts at least this many times as long as that. */
+    private static final int TURN_TO_SKIPPING_RATIO = 5;
 
     private final PayloadContext context;
 
@@ -69,13 +75,18 @@ public final class SchemaEnforcer implements BatchValidator {
                 : GrpcStatuses.refusal(failure);
     }
 
-    /** One batch or request. After a wait for the registry it continues with the record that it had reached. */
+    /**
+     * One batch or request. A slow one takes turns with the others. After a turn, or a wait for the registry, it continues with the
+     * record that it had reached.
+     */
     private final class Check {
 
         private final SchemaSession session = new SchemaSession(context);
         private final PartCheck keys;
         private final PartCheck values;
         private int passed;
+        private int firstOfTurn;
+        private long turnNanosMax;
 
         Check(String topic, SchemaValidation validation) {
             keys = new PartCheck(session, topic, RecordPart.KEY, validation.keys());
@@ -83,6 +94,7 @@ public final class SchemaEnforcer implements BatchValidator {
         }
 
         Optional<RecordFault> request(List<NewRecord> records) {
+            firstOfTurn = passed;
             while (passed < records.size()) {
                 NewRecord record = records.get(passed);
                 RecordFault fault = next(
@@ -95,6 +107,7 @@ public final class SchemaEnforcer implements BatchValidator {
         }
 
         Optional<NotAppended> batch(ByteBuffer batch) {
+            firstOfTurn = passed;
             DecodingPermit permit = DecodingPermit.open();
             BatchReader records =
                     new BatchReader(batch, context.batchDecompressedBytesMax(), BatchReader.Filter.NONE, permit);
@@ -121,7 +134,13 @@ public final class SchemaEnforcer implements BatchValidator {
 
         private @Nullable RecordFault next(
                 @Nullable ByteString key, @Nullable ByteString value, List<RecordHeader> headers) {
-            if (passed % 4 == 3) session.requireTime(ErrorCode.INVALID_RECORD, "checking the records");
+            if (passed == firstOfTurn)
+                turnNanosMax =
+                        passed == 0 ? TURN_NANOS : Math.max(TURN_NANOS, TURN_TO_SKIPPING_RATIO * session.turnNanos());
+            else if (passed % 4 == 3) {
+                session.requireTime(ErrorCode.INVALID_RECORD, "checking the records");
+                if (session.turnNanos() > turnNanosMax) session.yieldThread();
+            }
             String fault = keys.fault(key, headers);
             if (fault == null) fault = values.fault(value, headers);
             if (fault != null) return new RecordFault(passed, fault);

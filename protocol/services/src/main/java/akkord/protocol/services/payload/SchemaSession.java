@@ -50,6 +50,9 @@ final class SchemaSession {
     private long startNanos;
     private long startCpuNanos;
 
+    /** The CPU time of the turns that ended with {@link #yieldThread}. */
+    private long spentNanos;
+
     SchemaSession(PayloadContext context) {
         this(context, false);
     }
@@ -105,9 +108,20 @@ final class SchemaSession {
         startCpuNanos = Steps.threadCpuNanos();
     }
 
+    /** The time since the task was last started on a thread. */
+    long turnNanos() {
+        return System.nanoTime() - startNanos;
+    }
+
+    /** Ends this turn of a task of {@link #run}, which is started again behind the tasks that wait for a thread. */
+    void yieldThread() {
+        spentNanos += Steps.threadCpuNanos() - startCpuNanos;
+        throw new Pending(CompletableFuture.completedFuture(null));
+    }
+
     /** By CPU time, so that a pause of the node refuses no record. The cheaper clock is read first. */
     boolean isOutOfTime() {
-        long nanosMax = context.timeMax().toNanos();
+        long nanosMax = context.timeMax().toNanos() - spentNanos;
         return System.nanoTime() - startNanos > nanosMax && Steps.threadCpuNanos() - startCpuNanos > nanosMax;
     }
 

@@ -20,12 +20,15 @@ import akkord.protocol.schema.SubjectVersion;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -91,11 +94,33 @@ class SchemaEnforcerTest {
                 .contains("akkord.payloads.time-max");
     }
 
+    @Test
+    void aSlowBatchTakesTurnsWithOthersAndItsTurnsAddUpToItsLimit() {
+        answer(1, "{\"type\":\"array\",\"items\":\"null\"}");
+        // Parses the schema, which would count in the first turn.
+        assertThat(validate("", batch("000000000100")).join()).isEmpty();
+        Queue<Runnable> waiting = new ArrayDeque<>();
+        String settings = "akkord.payloads.time-max = 1 s";
+        var slow = validate(
+                settings,
+                batch(Stream.generate(() -> "0000000001c09a0c00").limit(100_000).toArray(String[]::new)),
+                waiting::add);
+        var quick = validate(settings, batch("000000000100"), waiting::add);
+
+        while (!quick.isDone()) waiting.remove().run();
+        assertThat(slow).isNotDone();
+
+        while (!slow.isDone()) waiting.remove().run();
+        assertThat(slow.join().orElseThrow().why().message()).contains("akkord.payloads.time-max");
+    }
+
     private CompletableFuture<Optional<NotAppended>> validate(String settings, ByteBuffer batch) {
+        return validate(settings, batch, Runnable::run);
+    }
+
+    private CompletableFuture<Optional<NotAppended>> validate(String settings, ByteBuffer batch, Executor executor) {
         PayloadContext context = PayloadContext.of(
-                new Registry(),
-                Runnable::run,
-                ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
+                new Registry(), executor, ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
         return new SchemaEnforcer(context).validate("t", CONTENT, batch);
     }
 
