@@ -218,4 +218,21 @@ class JsonSchemaTest {
     void anIncompatibilityNamesTheFieldAndTheReason(String reader, String writer, String words) {
         assertProblem(jsonSchema(reader), jsonSchema(writer), words);
     }
+
+    @Test
+    void aWholeNumberWithAFractionPartIsNoIntegerInDraft4() {
+        ParsedSchema old = jsonSchema("{'$schema':'http://json-schema.org/draft-04/schema#','type':'integer'}");
+        ParsedSchema current = jsonSchema("{'type':'integer'}");
+        check(current, "1.0");
+        assertRefused(() -> check(old, "1.0"), "integer");
+
+        assertProblem(old, current, "written like 1.0");
+        assertProblem(old, jsonSchema("{'enum':[1,2]}"), "the writer allows");
+        assertProblem(current, old, null);
+        assertProblem(current, jsonSchema("{'enum':[1,2]}"), null);
+        assertProblem(
+                old,
+                jsonSchema("{'$schema':'http://json-schema.org/draft-04/schema#','type':'integer','enum':[1]}"),
+                null);
+    }
 }

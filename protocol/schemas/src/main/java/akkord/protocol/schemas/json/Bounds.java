@@ -22,7 +22,7 @@ final class Bounds {
     static List<String> broken(Subschema reader, Values writer, ValueKind kind) {
         Bounds bounds = new Bounds(reader, writer);
         switch (kind) {
-            case INTEGER, FRACTION -> {
+            case INTEGER, WHOLE_DECIMAL, FRACTION -> {
                 bounds.number("minimum", "exclusiveMinimum", BigDecimal.ONE, kind);
                 bounds.number("maximum", "exclusiveMaximum", BigDecimal.ONE.negate(), kind);
                 bounds.multiple(kind);
@@ -62,7 +62,7 @@ final class Bounds {
 
     private static boolean implies(
             BigDecimal given, boolean isGivenExclusive, BigDecimal needed, boolean isNeededExclusive, ValueKind kind) {
-        if (kind == ValueKind.INTEGER)
+        if (kind.isWhole())
             return leastInteger(given, isGivenExclusive).compareTo(leastInteger(needed, isNeededExclusive)) >= 0;
         int order = given.compareTo(needed);
         return order > 0 || (order == 0 && (isGivenExclusive || !isNeededExclusive));
@@ -78,7 +78,7 @@ final class Bounds {
         JsonNode needed = reader.values.get("multipleOf");
         if (needed == null || needed.decimalValue().signum() <= 0) return;
         List<BigDecimal> given = new ArrayList<>();
-        if (kind == ValueKind.INTEGER) given.add(BigDecimal.ONE);
+        if (kind.isWhole()) given.add(BigDecimal.ONE);
         writer.valuesOf("multipleOf").forEach(value -> given.add(value.decimalValue()));
         if (given.stream()
                 .noneMatch(step -> step.remainder(needed.decimalValue()).signum() == 0)) report("multipleOf");

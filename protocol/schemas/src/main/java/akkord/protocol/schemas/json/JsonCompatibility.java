@@ -85,7 +85,8 @@ final class JsonCompatibility {
         List<String> refused = new ArrayList<>();
         for (ValueKind kind : writer.kinds()) {
             if (mayAccept(reader, kind)) add(problems, kind(reader, writer, kind, path));
-            else refused.add(kind.phrase());
+            else if (kind != ValueKind.WHOLE_DECIMAL || mayAccept(reader, ValueKind.INTEGER))
+                refused.add(kind.phrase());
         }
         if (!refused.isEmpty())
             add(
@@ -101,8 +102,10 @@ final class JsonCompatibility {
     }
 
     private List<Incompatibility> listed(Subschema reader, List<JsonNode> values, String path) {
+        Set<JsonNode> reported = new HashSet<>();
         return values.stream()
                 .filter(value -> !Values.accepts(reader, value, steps))
+                .filter(value -> reported.add(Values.withWholeNumbersAs(ValueKind.INTEGER, value)))
                 .limit(Incompatibility.REPORTED_MAX)
                 .map(value -> new Incompatibility(
                         path, "the writer allows " + JsonInput.describe(value) + ", and the reader does not"))

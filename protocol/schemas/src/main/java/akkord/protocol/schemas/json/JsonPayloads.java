@@ -135,6 +135,7 @@ final class JsonPayloads implements PayloadType {
             kinds.addAll(its);
         }
         kinds.remove(ValueKind.NULL);
+        if (kinds.remove(ValueKind.WHOLE_DECIMAL)) kinds.add(ValueKind.INTEGER);
         if (kinds.equals(Set.of(ValueKind.BOOLEAN))) return Kind.BOOLEAN;
         if (kinds.equals(Set.of(ValueKind.INTEGER))) return Kind.LONG;
         if (kinds.equals(Set.of(ValueKind.STRING)))

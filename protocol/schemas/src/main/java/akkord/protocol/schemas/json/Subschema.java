@@ -17,6 +17,9 @@ final class Subschema {
     static final Subschema ANYTHING = new Subschema(null);
     static final Subschema NOTHING = new Subschema(null);
 
+    /** In {@link #values} if the subschema's {@code type} accepts 1 but not 1.0, as {@code integer} does in draft 4. */
+    static final String NO_WHOLE_DECIMALS = "noWholeDecimals";
+
     /** Keywords whose value is no schema, such as {@code minimum}. */
     final Map<String, JsonNode> values = new HashMap<>(4);
 

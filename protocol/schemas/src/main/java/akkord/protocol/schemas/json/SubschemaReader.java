@@ -2,9 +2,11 @@ package akkord.protocol.schemas.json;
 
 import akkord.protocol.schemas.InvalidSchemaException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Schema;
+import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.RefValidator;
 import java.util.ArrayList;
@@ -98,8 +100,13 @@ final class SubschemaReader {
             case "exclusiveMinimum", "exclusiveMaximum" -> {
                 if (value.isNumber()) schema.values.put(keyword, value);
             }
-            case "type",
-                    "enum",
+            case "type" -> {
+                schema.values.put(keyword, value);
+                Set<ValueKind> kinds = ValueKind.allowedBy(schema);
+                if (isDraft4(schema) && kinds.contains(ValueKind.INTEGER) && !kinds.contains(ValueKind.FRACTION))
+                    schema.values.put(Subschema.NO_WHOLE_DECIMALS, BooleanNode.TRUE);
+            }
+            case "enum",
                     "const",
                     "multipleOf",
                     "minLength",
@@ -113,6 +120,12 @@ final class SubschemaReader {
                     "maxProperties" -> schema.values.put(keyword, value);
             default -> {}
         }
+    }
+
+    private static boolean isDraft4(Subschema schema) {
+        return schema.validator != null
+                && schema.validator.getSchemaContext().getDialect().getSpecificationVersion()
+                        == SpecificationVersion.DRAFT_4;
     }
 
     private static boolean knows(Subschema schema, String keyword) {

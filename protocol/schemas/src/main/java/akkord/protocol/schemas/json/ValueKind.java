@@ -10,6 +10,8 @@ enum ValueKind {
     NULL("null"),
     BOOLEAN("a boolean"),
     INTEGER("an integer"),
+    /** An integer since draft 6, but not in draft 4. */
+    WHOLE_DECIMAL("a whole number that is written like 1.0"),
     FRACTION("a number with a fraction"),
     STRING("a string"),
     ARRAY("an array"),
@@ -25,10 +27,15 @@ enum ValueKind {
         return phrase;
     }
 
+    boolean isWhole() {
+        return this == INTEGER || this == WHOLE_DECIMAL;
+    }
+
     static ValueKind of(JsonNode value) {
         return switch (value.getNodeType()) {
             case BOOLEAN -> BOOLEAN;
-            case NUMBER -> value.canConvertToExactIntegral() ? INTEGER : FRACTION;
+            case NUMBER ->
+                value.isIntegralNumber() ? INTEGER : value.canConvertToExactIntegral() ? WHOLE_DECIMAL : FRACTION;
             case STRING -> STRING;
             case ARRAY -> ARRAY;
             case OBJECT -> OBJECT;
@@ -43,7 +50,9 @@ enum ValueKind {
         if (type == null) return EnumSet.allOf(ValueKind.class);
         Set<ValueKind> kinds = EnumSet.noneOf(ValueKind.class);
         for (JsonNode name : type.isArray() ? type : List.of(type)) {
-            if (name.asText().equals("number")) kinds.addAll(List.of(INTEGER, FRACTION));
+            if (name.asText().equals("number")) kinds.addAll(List.of(INTEGER, WHOLE_DECIMAL, FRACTION));
+            if (name.asText().equals("integer") && !schema.values.containsKey(Subschema.NO_WHOLE_DECIMALS))
+                kinds.add(WHOLE_DECIMAL);
             for (ValueKind kind : values()) if (kind.name().equalsIgnoreCase(name.asText())) kinds.add(kind);
         }
         return kinds;

@@ -2,6 +2,13 @@ package akkord.protocol.schemas.json;
 
 import akkord.protocol.schemas.limits.Steps;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BigIntegerNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.LongNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -9,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +77,7 @@ record Values(Set<Subschema> all, Set<Subschema> none, Set<Union> decided) {
         return kinds;
     }
 
-    /** The values themselves, if an {@code enum} or {@code const} lists them; otherwise null. */
+    /** The values themselves, if an {@code enum} or {@code const} lists them; otherwise null. A listed 1 also allows 1.0. */
     @Nullable
     List<JsonNode> listed(Steps steps) {
         List<JsonNode> candidates = new ArrayList<>();
@@ -77,7 +85,38 @@ record Values(Set<Subschema> all, Set<Subschema> none, Set<Union> decided) {
         if (!valuesOf("const").isEmpty()) candidates.add(valuesOf("const").get(0));
         else if (!enums.isEmpty()) enums.get(0).forEach(candidates::add);
         else return null;
-        return candidates.stream().filter(value -> mayContain(value, steps)).toList();
+        return candidates.stream()
+                .flatMap(value -> Stream.of(
+                                withWholeNumbersAs(ValueKind.INTEGER, value),
+                                withWholeNumbersAs(ValueKind.WHOLE_DECIMAL, value),
+                                value)
+                        .distinct())
+                .filter(value -> mayContain(value, steps))
+                .toList();
+    }
+
+    /** An equal value whose whole numbers are all of this kind. */
+    static JsonNode withWholeNumbersAs(ValueKind kind, JsonNode value) {
+        if (value.isArray()) {
+            ArrayNode copy = JsonNodeFactory.instance.arrayNode();
+            value.forEach(item -> copy.add(withWholeNumbersAs(kind, item)));
+            return copy;
+        }
+        if (value.isObject()) {
+            ObjectNode copy = JsonNodeFactory.instance.objectNode();
+            value.properties()
+                    .forEach(member -> copy.set(member.getKey(), withWholeNumbersAs(kind, member.getValue())));
+            return copy;
+        }
+        ValueKind present = ValueKind.of(value);
+        if (present == kind || !present.isWhole()) return value;
+        if (kind == ValueKind.WHOLE_DECIMAL)
+            return DecimalNode.valueOf(value.decimalValue().setScale(1));
+        // The node types that the parser chooses, because nodes of different types are not equal.
+        if (value.canConvertToInt()) return IntNode.valueOf(value.intValue());
+        return value.canConvertToLong()
+                ? LongNode.valueOf(value.longValue())
+                : BigIntegerNode.valueOf(value.bigIntegerValue());
     }
 
     boolean mayContain(JsonNode value, Steps steps) {
