@@ -40,6 +40,12 @@ function query(topic, filter) {
   };
 }
 
+/** A warning, if the node could not decode records for the search. */
+function searchedAsStored(progress) {
+  const reason = progress.find((part) => part.notDecodedReason)?.notDecodedReason;
+  return reason ? { message: `Records are searched and shown as they are stored: ${reason}` } : undefined;
+}
+
 /** Gives all that has been found so far, again and again, with how far the search is. */
 export async function* search(topic, filter, limit, signal) {
   let records = [];
@@ -47,11 +53,12 @@ export async function* search(topic, filter, limit, signal) {
   const progress = new Map();
   for await (const answer of stream('Query/Query', { ...query(topic, filter), maxRecords: limit }, signal)) {
     const fresh = answer.records.map((found) => placed(found.partition, found.record));
-    undecoded ??= await addDecoded(fresh, signal);
+    undecoded ??= await addDecoded(topic, fresh, signal);
     records = records.concat(fresh);
     for (const part of answer.progress) progress.set(part.partition, part);
     const parts = [...progress.values()];
     const unreadable = sum(parts, (part) => part.unreadableBatches);
+    undecoded ??= searchedAsStored(answer.progress);
     yield {
       records,
       searched: sum(parts, (part) => +part.bytesRead + +part.bytesSkipped),
@@ -95,7 +102,7 @@ export class Tail {
     if (!grown.length) return { records: [], skipped: 0 };
     const news = await (isSelective(this.#filter) ? this.#matching(grown, signal) : this.#newest(grown, signal));
     // Each refusal is a line in the audit log.
-    if (!this.#undecoded?.isLasting) this.#undecoded = await addDecoded(news.records, signal);
+    if (!this.#undecoded?.isLasting) this.#undecoded = await addDecoded(this.#topic, news.records, signal);
     news.error ??= this.#undecoded;
     news.records.sort((a, b) => b.timestampMs - a.timestampMs || b.offset - a.offset);
     return news;
@@ -134,6 +141,7 @@ export class Tail {
       for await (const answer of stream('Query/Query', request, signal)) {
         news.records.push(...answer.records.map((found) => placed(partition, found.record)));
         error ??= answer.progress.find((part) => part.error)?.error;
+        news.error ??= searchedAsStored(answer.progress);
       }
       if (error) news.error = error;
       else searched.push([partition, end]);

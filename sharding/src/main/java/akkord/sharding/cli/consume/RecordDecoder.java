@@ -13,9 +13,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Has the node decode the keys and values that name a schema. Other records cost no request. */
+/**
+ * Has the node decode the keys and values that name a schema. Other records cost no request. If the node refuses, records are printed
+ * as they are stored.
+ */
 public final class RecordDecoder {
 
     private static final int REQUEST_BYTES = 256 << 10;
@@ -24,11 +28,15 @@ public final class RecordDecoder {
     /** A node takes no larger request, unless its {@code akkord.grpc.max-message-size} is raised. */
     private static final int RECORD_BYTES_MAX = 7 << 20;
 
+    /** How long no request is sent after a refusal that may pass, such as an unavailable registry. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final PrintWriter err;
     private final boolean decodesKeys;
     private final boolean decodesValues;
     private @Nullable AkkordClient client;
     private boolean isOff;
+    private long pausedUntilNanos = System.nanoTime();
     private boolean hasWarned;
 
     /** @param format only the parts that it prints are decoded */
@@ -42,29 +50,33 @@ public final class RecordDecoder {
     /** Call it for each new connection. */
     public void use(AkkordClient connected) {
         client = connected;
+        pausedUntilNanos = System.nanoTime();
     }
 
-    public Cursor over(List<FetchedRecord> records) {
-        return new Cursor(records);
+    public Cursor over(String topic, List<FetchedRecord> records) {
+        return new Cursor(topic, records);
     }
 
     /** Decodes the records of one response, many in a request, as they are asked for in ascending order. */
     public final class Cursor {
 
+        private final String topic;
         private final List<FetchedRecord> records;
         private List<DecodedRecord> decoded = List.of();
         private int first;
 
-        private Cursor(List<FetchedRecord> records) {
+        private Cursor(String topic, List<FetchedRecord> records) {
+            this.topic = topic;
             this.records = records;
         }
 
         public DecodedRecord at(int index) {
             if (isOff) return DecodedRecord.getDefaultInstance();
             if (index >= first + decoded.size()) {
-                if (!mayHaveSchema(records.get(index))) return DecodedRecord.getDefaultInstance();
+                if (!mayHaveSchema(records.get(index)) || System.nanoTime() - pausedUntilNanos < 0)
+                    return DecodedRecord.getDefaultInstance();
                 first = index;
-                decoded = decode(records.subList(index, records.size()));
+                decoded = decode(topic, records.subList(index, records.size()));
             }
             DecodedRecord record = decoded.get(index - first);
             warnOfError("key", record.getKey(), records.get(index));
@@ -89,8 +101,8 @@ public final class RecordDecoder {
     }
 
     /** The first of the records, at least one. */
-    private List<DecodedRecord> decode(List<FetchedRecord> records) {
-        DecodeRecordsRequest.Builder request = DecodeRecordsRequest.newBuilder();
+    private List<DecodedRecord> decode(String topic, List<FetchedRecord> records) {
+        DecodeRecordsRequest.Builder request = DecodeRecordsRequest.newBuilder().setTopic(topic);
         long bytes = 0;
         for (FetchedRecord record : records.subList(0, Math.min(records.size(), REQUEST_RECORDS_MAX))) {
             FetchedRecord wanted = mayHaveSchema(record) ? wantedParts(record) : FetchedRecord.getDefaultInstance();
@@ -102,15 +114,17 @@ public final class RecordDecoder {
             if (client == null) throw new IllegalStateException("the decoder has no connection");
             return client.call(PayloadMethods.DECODE, request.build()).getRecordsList();
         } catch (ServerRefusedException refused) {
-            // An older node has no registry.
-            if (refused.code() == Status.Code.PERMISSION_DENIED)
-                warn("records are not decoded: " + refused.getMessage());
-            else if (refused.code() != Status.Code.UNIMPLEMENTED) throw refused;
+            // The caller reconnects, and reads these records again.
+            if (refused.isConnectionFailure()) throw refused;
+            boolean isOlderNode = refused.code() == Status.Code.UNIMPLEMENTED;
+            if (!isOlderNode)
+                warn("records that may have a schema are printed as they are stored: " + refused.getMessage());
+            isOff = isOlderNode || refused.code() == Status.Code.PERMISSION_DENIED;
+            pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while records were decoded", interrupted);
         }
-        isOff = true;
         return List.of(DecodedRecord.getDefaultInstance());
     }
 

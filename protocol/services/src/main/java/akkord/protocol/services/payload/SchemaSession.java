@@ -42,6 +42,7 @@ final class SchemaSession {
 
     private final PayloadContext context;
     private final SchemaLookup lookup;
+    private final boolean failsFast;
     private final Map<SchemaId, CompletableFuture<Optional<ResolvedSchema>>> byId = new HashMap<>();
     private final Map<String, CompletableFuture<Optional<ResolvedSchema>>> latest = new HashMap<>();
     private final Map<Membership, CompletableFuture<Boolean>> memberships = new HashMap<>();
@@ -49,9 +50,22 @@ final class SchemaSession {
     private long startNanos;
     private long startCpuNanos;
 
+    /** The CPU time of the turns that ended with {@link #yieldThread}. */
+    private long spentNanos;
+
     SchemaSession(PayloadContext context) {
+        this(context, false);
+    }
+
+    private SchemaSession(PayloadContext context, boolean failsFast) {
         this.context = context;
         this.lookup = context.registry().lookup();
+        this.failsFast = failsFast;
+    }
+
+    /** A session whose lookups fail quickly during a {@link RegistryOutage}. */
+    static SchemaSession forDecoding(PayloadContext context) {
+        return new SchemaSession(context, true);
     }
 
     /** Runs the task on the context's threads, again after each {@link Pending}. */
@@ -94,9 +108,20 @@ final class SchemaSession {
         startCpuNanos = Steps.threadCpuNanos();
     }
 
+    /** The time since the task was last started on a thread. */
+    long turnNanos() {
+        return System.nanoTime() - startNanos;
+    }
+
+    /** Ends this turn of a task of {@link #run}, which is started again behind the tasks that wait for a thread. */
+    void yieldThread() {
+        spentNanos += Steps.threadCpuNanos() - startCpuNanos;
+        throw new Pending(CompletableFuture.completedFuture(null));
+    }
+
     /** By CPU time, so that a pause of the node refuses no record. The cheaper clock is read first. */
     boolean isOutOfTime() {
-        long nanosMax = context.timeMax().toNanos();
+        long nanosMax = context.timeMax().toNanos() - spentNanos;
         return System.nanoTime() - startNanos > nanosMax && Steps.threadCpuNanos() - startCpuNanos > nanosMax;
     }
 
@@ -113,9 +138,10 @@ final class SchemaSession {
         if (id instanceof SchemaId.Numeric numeric && numeric.id() <= 0) return Optional.empty();
         return now(byId.computeIfAbsent(
                 id,
-                first -> id instanceof SchemaId.Guid guid
-                        ? lookup.byGuid(guid.guid())
-                        : lookup.byId(((SchemaId.Numeric) id).id())));
+                first -> limited(
+                        id instanceof SchemaId.Guid guid
+                                ? lookup.byGuid(guid.guid())
+                                : lookup.byId(((SchemaId.Numeric) id).id()))));
     }
 
     boolean wasAskedFor(SchemaId id) {
@@ -127,12 +153,15 @@ final class SchemaSession {
     }
 
     boolean isVersionOf(String subject, int id) {
-        return now(memberships.computeIfAbsent(new Membership(subject, id), first -> lookup.contains(subject, id)));
+        return now(memberships.computeIfAbsent(
+                new Membership(subject, id), first -> limited(lookup.contains(subject, id))));
     }
 
     /** Always asks the registry. */
     List<String> subjectsOf(int id) {
-        return now(versions.computeIfAbsent(id, first -> context.registry().versions(VersionFilter.ofId(id)))).stream()
+        return now(versions.computeIfAbsent(
+                        id, first -> limited(context.registry().versions(VersionFilter.ofId(id)))))
+                .stream()
                 .map(SubjectVersion::subject)
                 .distinct()
                 .toList();
@@ -146,6 +175,10 @@ final class SchemaSession {
         } catch (InvalidSchemaException unusable) {
             throw new InvalidPayloadException("the schema cannot be used: " + unusable.getMessage());
         }
+    }
+
+    private <T> CompletableFuture<T> limited(CompletableFuture<T> answer) {
+        return failsFast ? context.outage().limit(answer) : answer;
     }
 
     private static <T> T now(CompletableFuture<T> answer) {

@@ -58,7 +58,7 @@ final class LocalQuery {
         this.topicId = topicId;
         this.request = request;
         boolean decodes = request.getDecoded() && request.getContainsCount() > 0;
-        this.decoder = decodes ? new SearchDecoder(context.payloads().get()) : null;
+        this.decoder = decodes ? new SearchDecoder(context.payloads().get(), partition.topic()) : null;
         this.conditions = decoder == null
                 ? QueryConditions.of(request)
                 : QueryConditions.of(request).alsoIn(decoder);
@@ -182,6 +182,7 @@ final class LocalQuery {
                 .setBytesSkipped(step.bytesSkipped())
                 .setUnreadableBatches(step.unreadableBatches())
                 .setEnd(isOver);
+        if (decoder != null) progress.setNotDecodedReason(decoder.notDecodedReason());
         if (request.getNewestFirst() && !now.isOver())
             log.maxTimestamp(now.below()).ifPresent(latest -> progress.setLatestLeftMs(latest.timestampMillis()));
         return answer.addProgress(progress).build();
