@@ -24,7 +24,8 @@ final class OwnClasses {
         int count = 0;
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
             File jar = new File(entry);
-            boolean isOwn = jar.getName().startsWith(JAR_PREFIX) && !jar.getName().startsWith(ENGINE_JAR_PREFIX);
+            boolean isOwn =
+                    jar.getName().startsWith(JAR_PREFIX) && !jar.getName().startsWith(ENGINE_JAR_PREFIX);
             if (isOwn && jar.isFile()) count += load(jar);
         }
         return count;
