@@ -140,7 +140,7 @@ public record StoreRestore(ObjectStore store) {
 
     /**
      * Copies one partition. The copies have leader epoch 0 and no producer state, since epochs and producer ids begin anew in
-     * another cluster.
+     * another cluster. A transaction that is restored as aborted gets an abort marker, because backups go by the markers.
      *
      * @param catalogVersion the version of the target's catalog, to which the caller is attached
      */
@@ -152,13 +152,19 @@ public record StoreRestore(ObjectStore store) {
         for (RemoteSegment segment : segments(source, manifest)) {
             SegmentIndex index = SegmentIndex.fetch(store, source, segment);
             List<AbortedTransaction> aborted = new ArrayList<>(index.aborted());
+            Set<Long> markers = new HashSet<>();
             for (Commit commit : SegmentTrailer.fetch(store, source, segment).commits()) {
                 if (isWhole(commit, cut)) continue;
                 aborted.add(new AbortedTransaction(commit.producerId(), commit.firstOffset(), commit.markerOffset()));
                 abortedAt.add(commit.markerOffset());
+                if (commit.markerOffset() < segment.endOffset()) markers.add(commit.markerOffset());
             }
-            SegmentIndex newIndex =
-                    new SegmentIndex(copies.isEmpty() ? null : copies.get(copies.size() - 1), index.chunks(), aborted);
+            AbortingCopy rewritten =
+                    markers.isEmpty() ? null : new AbortingCopy(store, source, segment, index.chunks(), markers);
+            SegmentIndex newIndex = new SegmentIndex(
+                    copies.isEmpty() ? null : copies.get(copies.size() - 1),
+                    rewritten == null ? index.chunks() : rewritten.chunks(),
+                    aborted);
             RemoteSegment copy = new RemoteSegment(
                     segment.baseOffset(),
                     segment.endOffset(),
@@ -169,7 +175,8 @@ public record StoreRestore(ObjectStore store) {
                     segment.latestMillis(),
                     0,
                     0);
-            store.copy(source.batches(segment), target.batches(copy));
+            if (rewritten == null) store.copy(source.batches(segment), target.batches(copy));
+            else store.put(target.batches(copy), rewritten);
             store.put(target.index(copy), Content.of(newIndex.encode(copy, SegmentTrailer.EMPTY)));
             copies.add(copy);
         }

@@ -22,6 +22,7 @@ import akkord.persistence.tier.core.RemoteSegment;
 import akkord.persistence.tier.core.SegmentList;
 import akkord.persistence.tier.core.TierEffect;
 import akkord.protocol.backup.StoredTopics;
+import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
@@ -386,6 +387,13 @@ class TieredLogTest {
         ofPartition.writeManifest(catalog, new Manifest(1, "orders", 2, 1, Map.of(), 0, segment, completeUntilMillis));
     }
 
+    private boolean commitsAt(long offset) throws IOException {
+        ByteBuffer marker = bytes(waiting(), offset, offset + 1, 1);
+        assertThat(MarkerBatch.is(marker, 0)).isTrue();
+        assertThat(RecordBatch.isCrcValid(marker, 0)).isTrue();
+        return MarkerBatch.commits(marker, 0);
+    }
+
     @Test
     void aRestoreKeepsATransactionInAllPartitionsOrInNone() throws IOException {
         for (long producerId = 1; producerId <= 3; producerId++) write(log, producerId);
@@ -419,6 +427,8 @@ class TieredLogTest {
                 reads));
         log.truncateFullyAndStartAt(6);
         assertThat(waiting().abortedTransactions(0, 6)).containsExactly(new AbortedTransaction(3, 2, 5));
+        // A backup goes by the markers.
+        assertThat(List.of(commitsAt(3), commitsAt(4), commitsAt(5))).containsExactly(true, true, false);
         assertThatThrownBy(() -> restore.cut(List.of("../" + source)))
                 .hasMessageContaining("is not the folder of a topic");
     }

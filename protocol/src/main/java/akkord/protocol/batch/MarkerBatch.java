@@ -87,6 +87,12 @@ public final class MarkerBatch {
         return buffer.getShort(at + TYPE) == COMMIT;
     }
 
+    /** Turns the marker into an abort marker, and updates the checksum. */
+    public static void setAbort(ByteBuffer buffer, int at) {
+        buffer.putShort(at + TYPE, ABORT);
+        RecordBatch.setMaxTimestamp(buffer, at, RecordBatch.maxTimestamp(buffer, at));
+    }
+
     /** The transaction's number; -1 if it is not known. */
     public static int number(ByteBuffer buffer, int at) {
         return buffer.getInt(at + NUMBER);
