@@ -11,6 +11,7 @@ import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.PartitionCommand.DeleteRecords;
@@ -37,6 +38,12 @@ final class ReplicaTier {
 
     private @Nullable Term term;
 
+    /** The controller's last decision while the topic was tiered. */
+    private @Nullable PartitionImage decision;
+
+    /** Whether another leader may have uploaded records that this replica lacks. */
+    private boolean mayLackUploads;
+
     ReplicaTier(PartitionContext context, ActorRef<PartitionMessage> self) {
         this.context = context;
         this.self = self;
@@ -59,12 +66,26 @@ final class ReplicaTier {
     }
 
     /**
-     * Whether the replica leads with an empty log and has not loaded the catalog, unless the partition is new. The store may hold
-     * records that the disks have lost. A write at offset 0 would replace them, and readers would take the empty log for a
-     * truncation, so the leader serves neither.
+     * Whether the replica leads with an empty log or after an election that may have been unclean, and has not loaded the catalog.
+     * Unless the partition is new, the store may hold records that the log lacks. A write would replace them, and readers would take
+     * the short log for a truncation, so the leader serves neither.
      */
     boolean awaitsCatalog(long logEndOffset) {
-        return term != null && logEndOffset == 0 && term.leaderEpoch > 0 && !term.log.isLoaded();
+        return term != null && (logEndOffset == 0 || mayLackUploads) && term.leaderEpoch > 0 && !term.log.isLoaded();
+    }
+
+    /**
+     * A decision does not say whether its election was unclean. Such an election leaves one in-sync replica, so a replica that is
+     * alone in sync trusts its log only if it has seen every decision since it last knew the log to be complete.
+     */
+    private void observe(PartitionImage latest) {
+        List<Integer> inSync = latest.inSyncReplicas();
+        boolean missedDecisions = decision == null || latest.partitionEpoch() > decision.partitionEpoch() + 1;
+        if (!inSync.contains(context.nodeId())) mayLackUploads = true;
+        else if (inSync.size() > 1 || latest.replicas().size() == 1) mayLackUploads = false;
+        else if (missedDecisions) mayLackUploads = true;
+        if (term != null && term.log.isLoaded()) mayLackUploads = false;
+        decision = latest;
     }
 
     /** The log to publish in the next view. Ends the term when leadership, the log or tiering has ended. */
@@ -76,6 +97,7 @@ final class ReplicaTier {
                         || !isDue
                         || term.leaderEpoch != state.leaderEpoch()
                         || term.log.local() != log.reader())) endTerm();
+        if (settings != null) observe(state.image());
         if (log == null) return null;
         if (settings == null || !isDue) return log.reader();
         if (term == null)

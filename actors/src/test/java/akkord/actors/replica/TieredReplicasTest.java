@@ -181,15 +181,51 @@ class TieredReplicasTest {
         assertThat(epochs(1)).containsExactly(1, 1, 2, 2, 2, 3);
     }
 
+    /** A write would replace the uploaded records that the leader lacks. */
     @Test
-    void anUncleanLeaderThatHasNewWritesDropsTheOtherHistoryAndItsFollowerCopiesWhatIsNotUploaded() throws Exception {
+    void anUncleanLeaderRefusesWritesUntilItHasItsCatalog() throws Exception {
+        cluster.stop(1);
+        journalIsAway = true;
+        cluster.start(2);
+        // Being the only in-sync replica of the first election does not make the second one clean.
+        for (int election = 0; election < 2; election++) {
+            cluster.lead(2, List.of(2), BOTH);
+            int epoch = cluster.decided().leaderEpoch();
+            cluster.awaitView(2, view -> view.leaderEpoch() == epoch && view.log() != null);
+
+            assertThat(cluster.append(2, TestBatch.of("record").build(), Acks.ALL)
+                            .get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .asString()
+                    .contains("NOT_LEADER_OR_FOLLOWER", "is loading its list of remote segments");
+        }
+
+        journalIsAway = false;
+        cluster.awaitView(2, view -> view.role() == PartitionView.Role.LEADER);
+        append(2, 1);
+        assertThat(epochs(2)).containsExactly(1, 1, 2, 2, 2, 4);
+    }
+
+    @Test
+    void aCleanlyElectedLeaderAcceptsWritesWithoutItsCatalog() throws Exception {
+        rejoinAndLead(2);
+        journalIsAway = true;
+
+        lead(1, List.of(1));
+
+        append(1, 1);
+    }
+
+    @Test
+    void anOnlyReplicaThatHasNewWritesDropsTheOtherHistoryAndItsFollowerCopiesWhatIsNotUploaded() throws Exception {
         cluster.stop(1);
         journalIsAway = true;
         uploads(false);
         cluster.start(2);
-        lead(2, List.of(2));
+        cluster.lead(2, List.of(2), List.of(2));
+        cluster.awaitView(2, view -> view.role() == PartitionView.Role.LEADER);
         append(2, 5);
         journalIsAway = false;
+        lead(2, List.of(2));
         cluster.awaitView(2, view -> view.log().tiers().uploadOffset() == 2);
 
         assertThat(epochs(2)).containsExactly(1, 1, 3, 3, 3, 3, 3);
