@@ -127,26 +127,29 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
 
     @Override
     public Session lead(Leader leader) {
-        execute(() -> begin(leader));
+        // Taken on the replica's actor, before it appends in this term.
+        PartitionTiering.Start start = new PartitionTiering.Start(
+                context.clock().millis(), leader.partition().view().logEndOffset());
+        execute(() -> begin(leader, start));
         return offset -> execute(() -> {
             PartitionTiering tiering = led.get(leader);
             if (tiering != null) tiering.on(new TierEvent.DeleteBelow(offset));
         });
     }
 
-    private void begin(Leader leader) {
+    private void begin(Leader leader, PartitionTiering.Start start) {
         if (leader.log().isClosed()) return;
         TierKey key =
                 keyOf(leader.topicId(), leader.partition().view().partition().partition());
         if (key == null) {
             // The replica has settings that the metadata no longer has. It closes its log when it gets the new ones.
             rules.schedule(
-                    () -> guarded(() -> begin(leader)),
+                    () -> guarded(() -> begin(leader, start)),
                     context.settings().checkInterval().toMillis(),
                     TimeUnit.MILLISECONDS);
             return;
         }
-        PartitionTiering tiering = new PartitionTiering(this, context, leader, key);
+        PartitionTiering tiering = new PartitionTiering(this, context, leader, key, start);
         led.put(leader, tiering);
         tiering.advance();
     }

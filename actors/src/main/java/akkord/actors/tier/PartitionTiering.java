@@ -32,7 +32,7 @@ final class PartitionTiering {
     private final TierKey key;
     private final PartitionObjects objects;
     private final TierCore core;
-    private final long beganMillis;
+    private final Start start;
     /** Up to when earlier leaders knew the store to be complete; -1 until it is read. Only the store's tasks use it. */
     private volatile long inheritedMillis = -1;
 
@@ -41,13 +41,16 @@ final class PartitionTiering {
     /** Since when closed segments have waited without any upload succeeding; -1 while none waits. */
     private long stalledSinceMillis = -1;
 
-    PartitionTiering(NodeTiers node, TierContext context, Tiers.Leader leader, TierKey key) {
+    /** When the leader's term began, and where its log ended then. */
+    record Start(long millis, long logEndOffset) {}
+
+    PartitionTiering(NodeTiers node, TierContext context, Tiers.Leader leader, TierKey key, Start start) {
         this.node = node;
         this.context = context;
         this.leader = leader;
         this.key = key;
         this.objects = new PartitionObjects(context.store(), key, context.settings());
-        this.beganMillis = context.clock().millis();
+        this.start = start;
         this.core = new TierCore(context.settings().times());
     }
 
@@ -182,11 +185,14 @@ final class PartitionTiering {
 
     /**
      * A new leader does not know when the records that wait for their upload were appended, so it keeps the time of the previous
-     * manifest. A deposed leader's manifest says nothing about this leader's records.
+     * manifest. A deposed leader's manifest says nothing about this leader's records. If all waiting records were appended in this
+     * term, the store is complete until the term's start.
      */
     private long completeUntilMillis(TierEffect.Tidy tidy) throws IOException {
-        if (tidy.completeUntilMillis() >= beganMillis) return tidy.completeUntilMillis();
-        if (inheritedMillis < 0) inheritedMillis = Math.min(beganMillis, objects.completeUntilMillis(tidy.catalog()));
+        if (tidy.completeUntilMillis() >= start.millis()) return tidy.completeUntilMillis();
+        if (tidy.catalog().endOffset() >= start.logEndOffset()) return start.millis();
+        if (inheritedMillis < 0)
+            inheritedMillis = Math.min(start.millis(), objects.completeUntilMillis(tidy.catalog()));
         return Math.max(inheritedMillis, tidy.completeUntilMillis());
     }
 }

@@ -273,6 +273,29 @@ class TieredReplicasTest {
         assertThat(manifest(after).completeUntilMillis()).isGreaterThanOrEqualTo(complete);
     }
 
+    @Test
+    void aWriteBeforeTheFirstManifestLeavesTheStoreCompleteUntilTheElection() throws Exception {
+        cluster.node(1).replica(PARTITION).tell(new DeleteRecords(6, SteadyTime.millis() + 200, result -> {}));
+        String before = journal.createTestProbe().awaitAssert(PATIENCE, () -> {
+            String manifest = latestManifest();
+            assertThat(manifest(manifest).startOffset()).isEqualTo(6);
+            return manifest;
+        });
+        journalIsAway = true;
+        long elected = System.currentTimeMillis();
+        lead(1, List.of(1));
+        append(1, 1);
+        long written = System.currentTimeMillis();
+
+        journalIsAway = false;
+
+        Manifest after = journal.createTestProbe().awaitAssert(PATIENCE, () -> {
+            assertThat(latestManifest()).isGreaterThan(before);
+            return manifest(latestManifest());
+        });
+        assertThat(after.completeUntilMillis()).isBetween(elected, written);
+    }
+
     private String latestManifest() throws IOException {
         TreeSet<String> manifests = new TreeSet<>();
         new FolderStore(folder.resolve("store"), "").list("", key -> {
