@@ -15,6 +15,7 @@ import akkord.protocol.partition.OffsetOutOfRangeException;
 import akkord.protocol.partition.PartitionView;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,8 @@ final class PartitionTiering {
     private volatile long inheritedMillis = -1;
 
     private boolean journalFails;
+    private Map<String, String> topicConfig = Map.of();
+    private int topicPartitions;
 
     /** Since when closed segments have waited without any upload succeeding; -1 while none waits. */
     private long stalledSinceMillis = -1;
@@ -75,12 +78,20 @@ final class PartitionTiering {
     void advance() {
         PartitionView view = leader.partition().view();
         if (view.log() != leader.log() || leader.log().isClosed()) return;
+        context.metadata().image().topic(key.topic()).ifPresent(this::reportChanges);
         List<TierEffect> effects = core.next(
                 new LeaderLog(view, leader.log().local()),
                 leader.settings(),
                 context.clock().millis());
         // A former leader's log may have been truncated while the core read it.
         if (!leader.log().isClosed()) effects.forEach(this::run);
+    }
+
+    private void reportChanges(TopicImage topic) {
+        if (topic.config().equals(topicConfig) && topic.partitions().size() == topicPartitions) return;
+        topicConfig = topic.config();
+        topicPartitions = topic.partitions().size();
+        core.on(new TierEvent.TopicChanged(), context.clock().millis());
     }
 
     /** For how long uploads have been due without any succeeding. */

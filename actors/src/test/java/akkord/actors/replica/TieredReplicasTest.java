@@ -296,6 +296,17 @@ class TieredReplicasTest {
         assertThat(after.completeUntilMillis()).isBetween(elected, written);
     }
 
+    @Test
+    void aChangeOfTheTopicsSettingsRenewsTheManifest() throws Exception {
+        journal.createTestProbe().awaitAssert(PATIENCE, () -> assertThat(manifest(latestManifest()))
+                .matches(manifest -> manifest.lastSegment().endOffset() == 5));
+
+        uploads(false);
+
+        journal.createTestProbe().awaitAssert(PATIENCE, () -> assertThat(manifest(latestManifest()))
+                .matches(manifest -> "true".equals(manifest.config().get("remote.log.copy.disable"))));
+    }
+
     private String latestManifest() throws IOException {
         TreeSet<String> manifests = new TreeSet<>();
         new FolderStore(folder.resolve("store"), "").list("", key -> {

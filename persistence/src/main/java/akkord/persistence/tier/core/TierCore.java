@@ -44,6 +44,7 @@ public final class TierCore {
     /** None at first: the previous leader may have crashed between a change and its manifest. */
     private long manifestVersion = -1;
 
+    private boolean topicChanged;
     private long manifestNotBeforeMillis = Long.MIN_VALUE;
     private long manifestCompleteUntilMillis;
     private long completeUntilMillis;
@@ -66,6 +67,7 @@ public final class TierCore {
         else if (event instanceof TierEvent.Uploaded result) onUploaded(result.segment());
         else if (event instanceof TierEvent.Tidied) onTidied();
         else if (event instanceof TierEvent.StoreFailed) onStoreFailed(nowMillis);
+        else if (event instanceof TierEvent.TopicChanged) topicChanged = true;
         else if (event instanceof TierEvent.DeleteBelow request) deleteBelow = Math.max(deleteBelow, request.offset());
     }
 
@@ -177,9 +179,11 @@ public final class TierCore {
         if (from >= log.endOffset()) completeUntilMillis = nowMillis;
         boolean sweeps = nowMillis >= sweepAtMillis;
         boolean isStale = manifestVersion != catalog.version()
+                || topicChanged
                 || completeUntilMillis - manifestCompleteUntilMillis >= times.manifestMillis();
         if ((sweeps || isStale) && nowMillis >= manifestNotBeforeMillis) {
             manifestNotBeforeMillis = nowMillis + times.retryMillis();
+            topicChanged = false;
             if (sweeps) sweepAtMillis = nowMillis + times.sweepMillis();
             return new TierEffect.Tidy(catalog, completeUntilMillis, sweeps);
         }

@@ -24,6 +24,9 @@ public sealed interface TierEvent {
     /** An upload or a tidying has failed. Its objects may exist all the same. */
     record StoreFailed() implements TierEvent {}
 
+    /** The topic's settings or its number of partitions have changed. The manifest has both. */
+    record TopicChanged() implements TierEvent {}
+
     /** A request to delete the records below a committed offset. */
     record DeleteBelow(long offset) implements TierEvent {}
 }
