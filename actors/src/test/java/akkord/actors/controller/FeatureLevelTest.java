@@ -15,6 +15,7 @@ import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metadata.TopicImage;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -90,6 +91,33 @@ class FeatureLevelTest {
         raise(FeatureLevel.NEWEST);
         assertThat(cluster.alter("orders", byId).get(0).why()).isNull();
         assertThat(cluster.create(checked).get(0).why()).isNull();
+    }
+
+    /** Earlier versions accepted remote.storage.enable and ignored it. */
+    @Test
+    void aTopicThatTieringWouldStopCompactingHoldsUpTheUpgrade() {
+        givenARolledCluster();
+        cluster.create(Fixtures.topic("orders"));
+        TopicImage orders = cluster.state.existingTopic("orders");
+        Map<String, String> tiered = Map.of("remote.storage.enable", "true");
+        cluster.state = new ControllerState(
+                cluster.state.version(),
+                cluster.state.clusterId(),
+                cluster.state.nodes(),
+                Map.of("orders", new TopicImage("orders", orders.id(), false, tiered, orders.partitions())),
+                Map.of(2, Map.of("log.cleanup.policy", "compact")),
+                cluster.state.nextProducerId(),
+                cluster.state.groupConfig(),
+                cluster.state.deletedTopics(),
+                cluster.state.security());
+
+        assertThat(raise(3)).isNull();
+        assertThat(raise(4)).asString().contains("topic orders", "cleanup.policy=delete");
+
+        ConfigOp off = Fixtures.set("remote.storage.enable", "false");
+        ConfigOp confirmed = Fixtures.set("remote.log.delete.on.disable", "true");
+        assertThat(cluster.alter("orders", off, confirmed).get(0).why()).isNull();
+        assertThat(raise(4)).isNull();
     }
 
     private static Stream<ConfigKey> changeable() {
