@@ -188,8 +188,10 @@ final class PartitionTiering {
         TopicImage topic = context.metadata().image().topic(key.topic()).orElse(null);
         if (topic == null) return new TierEvent.StoreFailed();
         objects.writeManifest(tidy.catalog(), Manifest.of(topic, tidy.catalog(), completeUntilMillis(tidy)));
-        if (tidy.sweeps())
-            node.counts().succeeded(TierCounts.Operation.DELETE, key.topic(), objects.sweep(tidy.catalog()), 0);
+        if (tidy.sweeps()) {
+            int deleted = objects.sweep(tidy.catalog(), tidy.delayedIds());
+            node.counts().succeeded(TierCounts.Operation.DELETE, key.topic(), deleted, 0);
+        }
         if (leader.log().tiers().lagSegments() == 0) leader.log().uploadEnded("");
         return new TierEvent.Tidied();
     }

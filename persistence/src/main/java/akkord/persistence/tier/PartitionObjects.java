@@ -13,6 +13,7 @@ import akkord.persistence.tier.core.TierEffect;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -98,22 +99,25 @@ public record PartitionObjects(ObjectStore store, TierKey key, TierSettings sett
     /**
      * Deletes the orphans and the earlier manifests, and returns their number. Objects with other names stay. Write the catalog's
      * manifest first.
+     *
+     * @param delayedIds see {@link TierEffect.Tidy}
      */
-    public int sweep(Catalog catalog) throws IOException {
+    public int sweep(Catalog catalog, Set<Long> delayedIds) throws IOException {
         int[] deleted = {0};
         store.list(key.folder(), object -> {
-            if (!isObsolete(object.substring(key.folder().length()), catalog)) return;
+            if (!isObsolete(object.substring(key.folder().length()), catalog, delayedIds)) return;
             store.delete(object);
             deleted[0]++;
         });
         return deleted[0];
     }
 
-    private static boolean isObsolete(String name, Catalog catalog) {
+    private static boolean isObsolete(String name, Catalog catalog, Set<Long> delayedIds) {
         Matcher segment = SEGMENT.matcher(name);
-        if (segment.matches())
-            return catalog.isOrphan(
-                    Long.parseUnsignedLong(segment.group(1)), Long.parseUnsignedLong(segment.group(2), 16));
+        if (segment.matches()) {
+            long id = Long.parseUnsignedLong(segment.group(2), 16);
+            return catalog.isOrphan(Long.parseUnsignedLong(segment.group(1)), id) && !delayedIds.contains(id);
+        }
         Matcher manifest = MANIFEST.matcher(name);
         return manifest.matches() && Long.parseLong(manifest.group(1)) < catalog.version();
     }

@@ -50,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -436,7 +437,7 @@ class TieredLogTest {
     @Test
     void aSweepDeletesOnlyOrphansOfItsOwnPartitionAndTime() throws IOException {
         fill(100);
-        upload(closed().get(0));
+        RemoteSegment orphan = upload(closed().get(0));
         tier();
         Catalog deposed = catalog;
         catalog = catalog.attached(1);
@@ -446,11 +447,12 @@ class TieredLogTest {
         store.put(new TierKey("other", TestLogs.TOPIC, 0, 0).topicFolder() + "0/" + foreign, Content.of(new byte[1]));
         store.put(KEY.topicFolder() + "0/notes.txt", Content.of(new byte[1]));
 
-        assertThat(objects.sweep(deposed)).isEqualTo(2);
+        assertThat(objects.sweep(deposed, Set.of(orphan.id()))).isZero();
+        assertThat(objects.sweep(deposed, Set.of())).isEqualTo(2);
 
         change(new CatalogChange(0, Long.MAX_VALUE, SegmentList.of(ofTheNextLeader)));
         log.advanceLogStart(catalog.endOffset());
-        assertThat(objects.sweep(catalog)).isZero();
+        assertThat(objects.sweep(catalog, Set.of())).isZero();
         assertThat(bytes(waiting(), 0, log.logEndOffset(), 900))
                 .isEqualTo(bytes(twin.reader(), 0, log.logEndOffset(), 900));
     }

@@ -3,8 +3,12 @@ package akkord.persistence.tier.core;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.partition.LogReader.StoredFile;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +53,8 @@ public final class TierCore {
     private long manifestCompleteUntilMillis;
     private long completeUntilMillis;
     private long sweepAtMillis = Long.MAX_VALUE;
+    /** By id: when the objects of a segment that the catalog has dropped may be deleted. */
+    private final Map<Long, Long> deletableAtMillis = new HashMap<>();
 
     public TierCore(TierTimes times) {
         this(times, TierRules.STANDARD);
@@ -74,19 +80,34 @@ public final class TierCore {
     private void onAttached(Catalog loaded, long nowMillis) {
         journalBusy = false;
         attached = true;
-        catalog = loaded;
-
+        replaceCatalog(loaded, nowMillis);
         sweepSoon(nowMillis);
     }
 
     private void onChanged(long nowMillis) {
         CatalogChange change = Objects.requireNonNull(pending, "no change is pending");
         int unlessRemoved = catalog.segments().size() + change.added().size();
-        catalog = catalog.changed(change);
+        replaceCatalog(catalog.changed(change), nowMillis);
         if (catalog.segments().size() < unlessRemoved) sweepSoon(nowMillis);
         if (!change.added().isEmpty()) uploaded = null;
         pending = null;
         journalBusy = false;
+    }
+
+    /** A catalog drops segments only at its two ends. */
+    private void replaceCatalog(Catalog next, long nowMillis) {
+        SegmentList before = catalog.segments();
+        catalog = next;
+        int first = 0;
+        while (first < before.size() && delayIfDropped(before.get(first), nowMillis)) first++;
+        int last = before.size() - 1;
+        while (last > first && delayIfDropped(before.get(last), nowMillis)) last--;
+    }
+
+    private boolean delayIfDropped(RemoteSegment segment, long nowMillis) {
+        if (catalog.segments().contains(segment.baseOffset(), segment.id())) return false;
+        deletableAtMillis.put(segment.id(), nowMillis + times.deleteDelayMillis());
+        return true;
     }
 
     private void onJournalFailed(long nowMillis) {
@@ -184,11 +205,19 @@ public final class TierCore {
         if ((sweeps || isStale) && nowMillis >= manifestNotBeforeMillis) {
             manifestNotBeforeMillis = nowMillis + times.retryMillis();
             topicChanged = false;
-            if (sweeps) sweepAtMillis = nowMillis + times.sweepMillis();
-            return new TierEffect.Tidy(catalog, completeUntilMillis, sweeps);
+            return sweeps ? sweep(nowMillis) : new TierEffect.Tidy(catalog, completeUntilMillis, false, Set.of());
         }
         if (!settings.tiering().uploads() || nowMillis < uploadNotBeforeMillis) return null;
         List<StoredFile> closed = log.closedSegments(from);
         return closed.isEmpty() ? null : new TierEffect.Upload(catalog.version(), from, closed.get(0), last);
+    }
+
+    /** Also schedules the next sweep, for the objects that this one must keep. */
+    private TierEffect sweep(long nowMillis) {
+        deletableAtMillis.values().removeIf(millis -> millis <= nowMillis);
+        sweepAtMillis = deletableAtMillis.isEmpty()
+                ? nowMillis + times.sweepMillis()
+                : Collections.max(deletableAtMillis.values());
+        return new TierEffect.Tidy(catalog, completeUntilMillis, true, Set.copyOf(deletableAtMillis.keySet()));
     }
 }

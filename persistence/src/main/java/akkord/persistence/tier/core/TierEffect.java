@@ -1,6 +1,7 @@
 package akkord.persistence.tier.core;
 
 import akkord.protocol.partition.LogReader.StoredFile;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An action that {@link TierCore} asks for. At most one waits for the journal, and one for the store. */
@@ -34,6 +35,8 @@ public sealed interface TierEffect {
      * TierEvent.StoreFailed}.
      *
      * @param completeUntilMillis the store has every record that was appended before this time
+     * @param delayedIds the ids of dropped segments whose delete delay has not passed; the sweep keeps their objects
      */
-    record Tidy(Catalog catalog, long completeUntilMillis, boolean sweeps) implements TierEffect {}
+    record Tidy(Catalog catalog, long completeUntilMillis, boolean sweeps, Set<Long> delayedIds)
+            implements TierEffect {}
 }

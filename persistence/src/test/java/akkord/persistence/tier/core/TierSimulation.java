@@ -57,6 +57,7 @@ final class TierSimulation {
 
     private final Map<List<Long>, List<Entry>> deletedBelowStart = new HashMap<>();
     private final TreeMap<Long, Catalog> manifests = new TreeMap<>();
+    private final Map<RemoteSegment, Long> droppedMillis = new HashMap<>();
     private Catalog journal = Catalog.EMPTY;
     private Term current;
     private long now;
@@ -312,7 +313,12 @@ final class TierSimulation {
 
     private TierEvent change(Term term, TierEffect.Change change) {
         if (!journal.mayChange(term.epoch, change.basedOnVersion())) return new TierEvent.JournalFailed();
+        SegmentList before = journal.segments();
         journal = journal.changed(change.change());
+        for (int i = 0; i < before.size(); i++) {
+            RemoteSegment segment = before.get(i);
+            if (!journal.segments().contains(segment.baseOffset(), segment.id())) droppedMillis.put(segment, now);
+        }
         return new TierEvent.Changed();
     }
 
@@ -383,13 +389,19 @@ final class TierSimulation {
             inFlight.add(() -> {
                 if (!isFailing && tidy.sweeps()) {
                     for (RemoteSegment object : objects.keySet())
-                        if (catalog.isOrphan(object.baseOffset(), object.id()))
-                            inFlight.add(() -> objects.remove(object));
+                        if (catalog.isOrphan(object.baseOffset(), object.id())
+                                && !tidy.delayedIds().contains(object.id())) inFlight.add(() -> delete(object));
                     manifests.headMap(catalog.version()).clear();
                 }
                 term.on(isFailing ? new TierEvent.StoreFailed() : new TierEvent.Tidied());
             });
         });
+    }
+
+    private void delete(RemoteSegment object) {
+        Long dropped = droppedMillis.get(object);
+        require(dropped == null || now - dropped >= TIMES.deleteDelayMillis(), "an object is deleted before its delay");
+        objects.remove(object);
     }
 
     // The promises

@@ -8,6 +8,7 @@ import akkord.protocol.config.TopicSettings;
 import akkord.protocol.partition.LogReader.StoredFile;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -163,6 +164,6 @@ class TierSimulationTest {
         assertThat(core.next(log, settings, 0)).containsExactly(new TierEffect.Attach());
         core.on(new TierEvent.Attached(listed), 0);
 
-        assertThat(core.next(log, settings, 0)).contains(new TierEffect.Tidy(listed, 0, false));
+        assertThat(core.next(log, settings, 0)).contains(new TierEffect.Tidy(listed, 0, false, Set.of()));
     }
 }
