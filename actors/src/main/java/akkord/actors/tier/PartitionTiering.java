@@ -15,6 +15,7 @@ import akkord.protocol.partition.OffsetOutOfRangeException;
 import akkord.protocol.partition.PartitionView;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,22 +33,27 @@ final class PartitionTiering {
     private final TierKey key;
     private final PartitionObjects objects;
     private final TierCore core;
-    private final long beganMillis;
+    private final Start start;
     /** Up to when earlier leaders knew the store to be complete; -1 until it is read. Only the store's tasks use it. */
     private volatile long inheritedMillis = -1;
 
     private boolean journalFails;
+    private Map<String, String> topicConfig = Map.of();
+    private int topicPartitions;
 
     /** Since when closed segments have waited without any upload succeeding; -1 while none waits. */
     private long stalledSinceMillis = -1;
 
-    PartitionTiering(NodeTiers node, TierContext context, Tiers.Leader leader, TierKey key) {
+    /** When the leader's term began, and where its log ended then. */
+    record Start(long millis, long logEndOffset) {}
+
+    PartitionTiering(NodeTiers node, TierContext context, Tiers.Leader leader, TierKey key, Start start) {
         this.node = node;
         this.context = context;
         this.leader = leader;
         this.key = key;
         this.objects = new PartitionObjects(context.store(), key, context.settings());
-        this.beganMillis = context.clock().millis();
+        this.start = start;
         this.core = new TierCore(context.settings().times());
     }
 
@@ -72,12 +78,20 @@ final class PartitionTiering {
     void advance() {
         PartitionView view = leader.partition().view();
         if (view.log() != leader.log() || leader.log().isClosed()) return;
+        context.metadata().image().topic(key.topic()).ifPresent(this::reportChanges);
         List<TierEffect> effects = core.next(
                 new LeaderLog(view, leader.log().local()),
                 leader.settings(),
                 context.clock().millis());
         // A former leader's log may have been truncated while the core read it.
         if (!leader.log().isClosed()) effects.forEach(this::run);
+    }
+
+    private void reportChanges(TopicImage topic) {
+        if (topic.config().equals(topicConfig) && topic.partitions().size() == topicPartitions) return;
+        topicConfig = topic.config();
+        topicPartitions = topic.partitions().size();
+        core.on(new TierEvent.TopicChanged(), context.clock().millis());
     }
 
     /** For how long uploads have been due without any succeeding. */
@@ -174,19 +188,24 @@ final class PartitionTiering {
         TopicImage topic = context.metadata().image().topic(key.topic()).orElse(null);
         if (topic == null) return new TierEvent.StoreFailed();
         objects.writeManifest(tidy.catalog(), Manifest.of(topic, tidy.catalog(), completeUntilMillis(tidy)));
-        if (tidy.sweeps())
-            node.counts().succeeded(TierCounts.Operation.DELETE, key.topic(), objects.sweep(tidy.catalog()), 0);
+        if (tidy.sweeps()) {
+            int deleted = objects.sweep(tidy.catalog(), tidy.delayedIds());
+            node.counts().succeeded(TierCounts.Operation.DELETE, key.topic(), deleted, 0);
+        }
         if (leader.log().tiers().lagSegments() == 0) leader.log().uploadEnded("");
         return new TierEvent.Tidied();
     }
 
     /**
      * A new leader does not know when the records that wait for their upload were appended, so it keeps the time of the previous
-     * manifest. A deposed leader's manifest says nothing about this leader's records.
+     * manifest. A deposed leader's manifest says nothing about this leader's records. If all waiting records were appended in this
+     * term, the store is complete until the term's start.
      */
     private long completeUntilMillis(TierEffect.Tidy tidy) throws IOException {
-        if (tidy.completeUntilMillis() >= beganMillis) return tidy.completeUntilMillis();
-        if (inheritedMillis < 0) inheritedMillis = Math.min(beganMillis, objects.completeUntilMillis(tidy.catalog()));
+        if (tidy.completeUntilMillis() >= start.millis()) return tidy.completeUntilMillis();
+        if (tidy.catalog().endOffset() >= start.logEndOffset()) return start.millis();
+        if (inheritedMillis < 0)
+            inheritedMillis = Math.min(start.millis(), objects.completeUntilMillis(tidy.catalog()));
         return Math.max(inheritedMillis, tidy.completeUntilMillis());
     }
 }

@@ -22,6 +22,7 @@ import akkord.persistence.tier.core.RemoteSegment;
 import akkord.persistence.tier.core.SegmentList;
 import akkord.persistence.tier.core.TierEffect;
 import akkord.protocol.backup.StoredTopics;
+import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
@@ -49,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -386,6 +388,13 @@ class TieredLogTest {
         ofPartition.writeManifest(catalog, new Manifest(1, "orders", 2, 1, Map.of(), 0, segment, completeUntilMillis));
     }
 
+    private boolean commitsAt(long offset) throws IOException {
+        ByteBuffer marker = bytes(waiting(), offset, offset + 1, 1);
+        assertThat(MarkerBatch.is(marker, 0)).isTrue();
+        assertThat(RecordBatch.isCrcValid(marker, 0)).isTrue();
+        return MarkerBatch.commits(marker, 0);
+    }
+
     @Test
     void aRestoreKeepsATransactionInAllPartitionsOrInNone() throws IOException {
         for (long producerId = 1; producerId <= 3; producerId++) write(log, producerId);
@@ -419,6 +428,8 @@ class TieredLogTest {
                 reads));
         log.truncateFullyAndStartAt(6);
         assertThat(waiting().abortedTransactions(0, 6)).containsExactly(new AbortedTransaction(3, 2, 5));
+        // A backup goes by the markers.
+        assertThat(List.of(commitsAt(3), commitsAt(4), commitsAt(5))).containsExactly(true, true, false);
         assertThatThrownBy(() -> restore.cut(List.of("../" + source)))
                 .hasMessageContaining("is not the folder of a topic");
     }
@@ -426,7 +437,7 @@ class TieredLogTest {
     @Test
     void aSweepDeletesOnlyOrphansOfItsOwnPartitionAndTime() throws IOException {
         fill(100);
-        upload(closed().get(0));
+        RemoteSegment orphan = upload(closed().get(0));
         tier();
         Catalog deposed = catalog;
         catalog = catalog.attached(1);
@@ -436,11 +447,12 @@ class TieredLogTest {
         store.put(new TierKey("other", TestLogs.TOPIC, 0, 0).topicFolder() + "0/" + foreign, Content.of(new byte[1]));
         store.put(KEY.topicFolder() + "0/notes.txt", Content.of(new byte[1]));
 
-        assertThat(objects.sweep(deposed)).isEqualTo(2);
+        assertThat(objects.sweep(deposed, Set.of(orphan.id()))).isZero();
+        assertThat(objects.sweep(deposed, Set.of())).isEqualTo(2);
 
         change(new CatalogChange(0, Long.MAX_VALUE, SegmentList.of(ofTheNextLeader)));
         log.advanceLogStart(catalog.endOffset());
-        assertThat(objects.sweep(catalog)).isZero();
+        assertThat(objects.sweep(catalog, Set.of())).isZero();
         assertThat(bytes(waiting(), 0, log.logEndOffset(), 900))
                 .isEqualTo(bytes(twin.reader(), 0, log.logEndOffset(), 900));
     }
