@@ -26,6 +26,7 @@ final class MeantDifferences {
                             + "|remote.copy.lag.bytes|remote.copy.lag.ms)\\].*)",
                     "settings of topics that came with Kafka 4.4"),
             new Meant(ANY, ".*/configs\\[akkord\\..*", "a setting of Akkord's own"),
+            new Meant(ANY, ".*/configs\\[confluent\\..*", "a setting of schema validation, under Confluent's name"),
             new Meant(
                     ALL_OF_A_NODE,
                     ".*/configs\\[replica\\.alter\\.log\\.dirs\\.io\\.max\\.bytes\\.per\\.second\\].*",
