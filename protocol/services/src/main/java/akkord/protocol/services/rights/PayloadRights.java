@@ -23,6 +23,7 @@ final class PayloadRights {
 
     static DecodeRecordsRequest decode(Rights rights, DecodeRecordsRequest request) {
         requireAnySubject(rights);
+        if (!request.getTopic().isEmpty()) rights.require(READ, Resource.topic(request.getTopic()));
         return rights.allowsAll(READ, SUBJECT)
                 ? request
                 : request.toBuilder().setWithSubjects(true).build();
