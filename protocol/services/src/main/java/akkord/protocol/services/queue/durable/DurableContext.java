@@ -7,6 +7,7 @@ import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.topic.TopicCreation;

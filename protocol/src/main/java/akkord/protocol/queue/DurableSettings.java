@@ -1,6 +1,5 @@
-package akkord.protocol.services.queue.durable;
+package akkord.protocol.queue;
 
-import akkord.protocol.queue.QueueConfig;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Map;
