@@ -130,6 +130,7 @@ class GroupFailoverTest {
         late.onlyTheGroupsNodeChangesIt();
         late.onlyTheTransactionsNodeEndsIt();
         late.grpcRefusesThemByTheirNumbers();
+        late.grpcRefusesThemByWhatTheirClientHadSeen();
     }
 
     @Test

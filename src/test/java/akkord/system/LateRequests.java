@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akkord.protocol.grpc.v1.BeginTransactionRequest;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionRequest;
+import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeTransactionRequest;
+import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
@@ -148,6 +152,60 @@ record LateRequests(RunningCluster cluster, String topic) {
         RunningCluster.await(
                 "the transaction's last offset",
                 () -> offset(ask(cluster.node(3), offsetFetch(name), new OffsetFetchResponseData())) == 40);
+    }
+
+    /** Each request is carried out at one node, and its copy arrives at another one after the name is in use again. */
+    void grpcRefusesThemByWhatTheirClientHadSeen() throws InterruptedException {
+        String name = "late-operator";
+        try (AkkordClient first = client(1);
+                AkkordClient second = client(2)) {
+            first.call(Methods.SET_GROUP_OFFSETS, setOffsets(name, 20, 1));
+            var describe = DescribeGroupRequest.newBuilder().setName(name).build();
+            long revision = second.call(Methods.DESCRIBE_GROUP, describe).getRevision();
+            var delete = DeleteGroupRequest.newBuilder()
+                    .setName(name)
+                    .setIfRevision(revision)
+                    .build();
+            first.call(Methods.DELETE_GROUP, delete);
+            first.call(Methods.SET_GROUP_OFFSETS, setOffsets(name, 30, 2));
+            assertLate(() -> second.call(Methods.DELETE_GROUP, delete));
+            assertLate(() -> second.call(
+                    Methods.SET_GROUP_OFFSETS,
+                    setOffsets(name, 10, 3).toBuilder().setIfRevision(revision).build()));
+            assertThat(second.call(Methods.DESCRIBE_GROUP, describe)
+                            .getOffsets(0)
+                            .getOffset())
+                    .isEqualTo(30);
+
+            var abort = ForceAbortRequest.newBuilder()
+                    .setTransactionalId(name)
+                    .setIfStartedMs(open(first, name))
+                    .build();
+            first.call(Methods.FORCE_ABORT, abort);
+            long laterMillis = open(first, name);
+            assertLate(() -> second.call(Methods.FORCE_ABORT, abort));
+            second.call(
+                    Methods.FORCE_ABORT,
+                    abort.toBuilder().setIfStartedMs(laterMillis).build());
+        }
+    }
+
+    /** Opens a transaction, and returns its start time. */
+    private long open(AkkordClient client, String id) throws InterruptedException {
+        Transaction begun = client.call(
+                        Methods.BEGIN_TRANSACTION,
+                        BeginTransactionRequest.newBuilder()
+                                .setTransactionalId(id)
+                                .build())
+                .getTransaction();
+        client.call(Methods.COMMIT_TRANSACTION_OFFSETS, commitOffsets(begun, id, 40));
+        return client.call(
+                        Methods.DESCRIBE_TRANSACTION,
+                        DescribeTransactionRequest.newBuilder()
+                                .setTransactionalId(id)
+                                .build())
+                .getTransaction()
+                .getStartedMs();
     }
 
     /** The fetch waits in the socket of the paused node, and is read as soon as that wakes. */

@@ -164,7 +164,7 @@ final class GroupCommands {
     }
 
     private void onDelete(GroupCommand.Delete delete) {
-        add(core.delete(unanswered.until(delete, delete.replyTo()), asked()));
+        add(core.delete(delete.ifRevision(), unanswered.until(delete, delete.replyTo()), asked()));
     }
 
     private void onLocate(GroupCommand.Locate locate) {

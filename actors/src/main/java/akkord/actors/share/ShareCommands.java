@@ -47,8 +47,12 @@ final class ShareCommands {
                 AwaitAvailable.class,
                 await -> core.awaitAvailable(await.readable(), await.withinMillis(), await.replyTo()::tell, asked()));
         row(ReadState.class, read -> core.readState(read.replyTo()::tell, clock.getAsLong()));
-        row(SetStart.class, set -> core.setStart(set.offset(), unanswered.until(set, set.replyTo()), asked()));
-        row(Forget.class, forget -> core.forget(unanswered.until(forget, forget.replyTo()), asked()));
+        row(
+                SetStart.class,
+                set -> core.setStart(set.offset(), set.number(), unanswered.until(set, set.replyTo()), asked()));
+        row(
+                Forget.class,
+                forget -> core.forget(forget.ifBegunMillis(), unanswered.until(forget, forget.replyTo()), asked()));
         row(ShareCommand.Stop.class, stop -> onStop());
     }
 

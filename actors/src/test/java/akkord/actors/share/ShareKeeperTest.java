@@ -19,6 +19,7 @@ import akkord.actors.share.core.ShareSnapshot;
 import akkord.actors.share.core.StoredStretch;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.share.AckBatch;
@@ -361,13 +362,15 @@ class ShareKeeperTest {
                 new ShareCommand.AwaitAvailable(
                         LOG, 9, kit.<Available>createTestProbe().getRef()),
                 new ShareCommand.SetStart(
-                        9, kit.<ShareReply.StartSet>createTestProbe().getRef()),
+                        9,
+                        new RequestNumber(1, 2),
+                        kit.<ShareReply.StartSet>createTestProbe().getRef()),
                 ShareCommand.Stop.STOP,
                 new Acquired(null, List.of(new AcquiredRange(1, 2, (short) 3)), 9, 0),
                 Acquired.refused(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "gone")),
                 new Acknowledged(null),
                 new Available(),
-                new ShareReply.State(1, 2, 3, 4, 5));
+                new ShareReply.State(1, 2, 3, 4, 5, 6));
         for (Object message : messages) assertThat(crossed(message)).isEqualTo(message);
         assertThat(Set.copyOf(messages)).hasSize(messages.size());
     }

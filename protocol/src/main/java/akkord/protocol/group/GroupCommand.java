@@ -93,7 +93,12 @@ public sealed interface GroupCommand extends GroupMessage {
      */
     record TopicsMade(Map<String, String> refused) implements GroupCommand {}
 
-    record Delete(ActorRef<GroupReply.Deleted> replyTo) implements GroupCommand {}
+    /** @param ifRevision refuses unless this is the group's {@link GroupRevision}, or is {@link GroupRevision#NONE} */
+    record Delete(long ifRevision, ActorRef<GroupReply.Deleted> replyTo) implements GroupCommand {
+        public Delete(ActorRef<GroupReply.Deleted> replyTo) {
+            this(GroupRevision.NONE, replyTo);
+        }
+    }
 
     /**
      * The connection that these members last used has closed. They may have reconnected or left since. Has no reply.

@@ -114,14 +114,18 @@ public sealed interface GroupReply extends GroupMessage {
     /** @param refusals by the place of the partition in the request; empty when all are refused by {@code why} */
     record OffsetsDeleted(@Nullable Refusal why, List<@Nullable Refusal> refusals) implements GroupReply {}
 
-    /** @param protocol null until a protocol has been chosen */
+    /**
+     * @param protocol null until a protocol has been chosen
+     * @param revision see {@link GroupRevision}
+     */
     record Described(
             GroupType type,
             GroupPhase phase,
             int generation,
             String protocolType,
             @Nullable String protocol,
-            List<DescribedMember> members)
+            List<DescribedMember> members,
+            long revision)
             implements GroupReply {}
 
     /**

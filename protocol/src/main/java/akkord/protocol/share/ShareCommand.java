@@ -1,7 +1,10 @@
 package akkord.protocol.share;
 
 import akka.actor.typed.ActorRef;
+import akkord.protocol.domain.RequestNumber;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of a share-partition's keeper. */
 public sealed interface ShareCommand extends ShareMessage {
@@ -58,11 +61,33 @@ public sealed interface ShareCommand extends ShareMessage {
     /**
      * Resets the group's start to {@code offset}, whatever it has acknowledged. Records that members hold can no longer
      * be acknowledged.
+     *
+     * @param number null if the reset is not ordered by a number
      */
-    record SetStart(long offset, ActorRef<ShareReply.StartSet> replyTo) implements ShareCommand {}
+    record SetStart(
+            long offset,
 
-    /** Deletes the state, as if the group had never read the partition. */
-    record Forget(ActorRef<ShareReply.Forgotten> replyTo) implements ShareCommand {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            RequestNumber number,
+
+            ActorRef<ShareReply.StartSet> replyTo)
+            implements ShareCommand {}
+
+    /**
+     * Deletes the state, as if the group had never read the partition.
+     *
+     * @param ifBegunMillis refuses unless this is still the {@link ShareReply.State#begunMillis}; null for no condition
+     */
+    record Forget(
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Long ifBegunMillis,
+
+            ActorRef<ShareReply.Forgotten> replyTo)
+            implements ShareCommand {
+        public Forget(ActorRef<ShareReply.Forgotten> replyTo) {
+            this(null, replyTo);
+        }
+    }
 
     /** The shard moves elsewhere, or the keeper has been idle for long. */
     enum Stop implements ShareCommand {

@@ -3,15 +3,18 @@ package akkord.protocol.share;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupReply.Deleted;
+import akkord.protocol.group.GroupReply.Described;
 import akkord.protocol.group.GroupReply.SharesChanged;
 import akkord.protocol.group.GroupReply.SharesDescribed;
 import akkord.protocol.group.GroupRequest;
+import akkord.protocol.group.GroupRevision;
 import akkord.protocol.group.TopicIdPartitions;
 import akkord.protocol.share.ShareReply.State;
 import java.util.ArrayList;
@@ -87,8 +90,10 @@ public final class ShareOffsets {
      * Resets the group's start offsets, and creates the group if necessary. Fails like {@link GroupAccess#ask}.
      *
      * @param metadataVersion the version of a metadata image that contains the partitions
+     * @param number null if the reset is not ordered by a number
      */
-    public CompletionStage<Changed> set(String group, Map<TopicIdPartition, Long> starts, long metadataVersion) {
+    public CompletionStage<Changed> set(
+            String group, Map<TopicIdPartition, Long> starts, long metadataVersion, @Nullable RequestNumber number) {
         GroupRequest.KeepShares keep =
                 new GroupRequest.KeepShares(TopicIdPartitions.of(starts.keySet()), metadataVersion);
         return groups.get()
@@ -98,8 +103,8 @@ public final class ShareOffsets {
                         : change(starts.keySet(), partition -> shares.get()
                                 .<ShareReply.StartSet>ask(
                                         new ShareKey(group, partition),
-                                        replyTo ->
-                                                new ShareCommand.SetStart(starts.getOrDefault(partition, 0L), replyTo))
+                                        replyTo -> new ShareCommand.SetStart(
+                                                starts.getOrDefault(partition, 0L), number, replyTo))
                                 .thenApply(ShareReply.StartSet::why)));
     }
 
@@ -109,7 +114,7 @@ public final class ShareOffsets {
      * @param known all partitions of these topics for which the group has just reported state
      */
     public CompletionStage<Changed> forget(String group, Collection<TopicIdPartitions> known) {
-        return forgetStates(group, known).thenCompose(changed -> {
+        return forgetStates(group, known, Map.of()).thenCompose(changed -> {
             Set<TopicId> left = changed.refused().keySet().stream()
                     .map(TopicIdPartition::topic)
                     .collect(Collectors.toSet());
@@ -123,33 +128,78 @@ public final class ShareOffsets {
         });
     }
 
-    private CompletionStage<Changed> forgetStates(String group, Collection<TopicIdPartitions> known) {
+    /** @param ifBegunMillis the condition for each partition that has one */
+    private CompletionStage<Changed> forgetStates(
+            String group, Collection<TopicIdPartitions> known, Map<TopicIdPartition, Long> ifBegunMillis) {
         return change(TopicIdPartitions.each(known), partition -> shares.get()
-                .<ShareReply.Forgotten>ask(new ShareKey(group, partition), ShareCommand.Forget::new)
+                .<ShareReply.Forgotten>ask(
+                        new ShareKey(group, partition),
+                        replyTo -> new ShareCommand.Forget(ifBegunMillis.get(partition), replyTo))
                 .thenApply(ShareReply.Forgotten::why));
     }
 
     /** Deletes a group of any type with all its state. Fails like {@link GroupAccess#ask}. */
     public CompletionStage<Deleted> delete(String group) {
-        return shares(group).thenCompose(known -> {
-            boolean hasStates = known.why() == null && known.phase() == GroupPhase.EMPTY;
-            // The last member could leave before the coordinator gets the deletion, and the states would outlive the
-            // group.
-            if (known.why() == null && !hasStates && known.phase() != GroupPhase.DEAD)
-                return CompletableFuture.completedFuture(
-                        new Deleted(new Refusal(ErrorCode.NON_EMPTY_GROUP, "the group has members: stop them first")));
-            // Delete the states first, so that a new group with the same name does not inherit them.
-            return hasStates
-                    ? forgetStates(group, known.partitions()).thenCompose(changed -> deleteAlone(group, changed))
-                    : groups.get().ask(group, GroupCommand.Delete::new);
-        });
+        return shares(group).thenCompose(known -> delete(group, known, GroupRevision.NONE, Map.of()));
     }
 
-    private CompletionStage<Deleted> deleteAlone(String group, Changed forgotten) {
+    /** The revision of a group together with that of its keepers, of which only a share group has any. */
+    public static long revision(Described group, List<KeeperState> keepers) {
+        long starts = 0;
+        for (KeeperState keeper : keepers) starts += keeper.state().begunMillis();
+        return GroupRevision.of(group.revision(), starts);
+    }
+
+    /**
+     * As {@link #delete(String)}, unless the group has changed since it had this {@link #revision}. The coordinator and each keeper
+     * check their own part again, because this node may be paused between the steps.
+     */
+    public CompletionStage<Deleted> delete(String group, long ifRevision) {
+        return shares(group).thenCompose(known -> read(group, List.copyOf(TopicIdPartitions.each(known.partitions())))
+                .thenCompose(keepers -> groups.get()
+                        .<Described>ask(group, GroupCommand.Describe::new)
+                        .thenCompose(described -> {
+                            Map<TopicIdPartition, Long> begunMillis = new HashMap<>();
+                            for (KeeperState keeper : keepers) {
+                                if (keeper.why() != null)
+                                    return CompletableFuture.completedFuture(new Deleted(keeper.why()));
+                                begunMillis.put(
+                                        keeper.partition(), keeper.state().begunMillis());
+                            }
+                            if (described.phase() != GroupPhase.EMPTY)
+                                return CompletableFuture.completedFuture(
+                                        new Deleted(notDeletable(group, described.phase())));
+                            return revision(described, keepers) == ifRevision
+                                    ? delete(group, known, described.revision(), begunMillis)
+                                    : CompletableFuture.completedFuture(new Deleted(GroupRevision.CHANGED));
+                        })));
+    }
+
+    private static Refusal notDeletable(String group, GroupPhase phase) {
+        return phase == GroupPhase.DEAD
+                ? new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, "there is no group " + group)
+                : new Refusal(ErrorCode.NON_EMPTY_GROUP, "the group has members: stop them first");
+    }
+
+    private CompletionStage<Deleted> delete(
+            String group, SharesDescribed known, long ifRevision, Map<TopicIdPartition, Long> ifBegunMillis) {
+        boolean hasStates = known.why() == null && known.phase() == GroupPhase.EMPTY;
+        // The last member could leave before the coordinator gets the deletion, and the states would outlive the
+        // group.
+        if (known.why() == null && !hasStates && known.phase() != GroupPhase.DEAD)
+            return CompletableFuture.completedFuture(new Deleted(notDeletable(group, known.phase())));
+        // Delete the states first, so that a new group with the same name does not inherit them.
+        return hasStates
+                ? forgetStates(group, known.partitions(), ifBegunMillis)
+                        .thenCompose(changed -> deleteAlone(group, ifRevision, changed))
+                : groups.get().ask(group, replyTo -> new GroupCommand.Delete(ifRevision, replyTo));
+    }
+
+    private CompletionStage<Deleted> deleteAlone(String group, long ifRevision, Changed forgotten) {
         return forgotten.refused().values().stream()
                 .findFirst()
                 .<CompletionStage<Deleted>>map(why -> CompletableFuture.completedFuture(new Deleted(why)))
-                .orElseGet(() -> groups.get().ask(group, GroupCommand.Delete::new));
+                .orElseGet(() -> groups.get().ask(group, replyTo -> new GroupCommand.Delete(ifRevision, replyTo)));
     }
 
     /** @param what completes with the refusal, or with null on success */

@@ -42,10 +42,16 @@ public sealed interface ShareReply extends ShareMessage {
      * @param done offsets from the start on that are acknowledged or given up: they do not count as lag
      * @param acquired offsets that members have now
      * @param waiting offsets that were delivered and wait to be delivered again
+     * @param begunMillis changes when the start offset is initialized or reset; 0 if it is not known
      */
-    record State(long startOffset, long nextOffset, int done, int acquired, int waiting) implements ShareReply {
+    record State(long startOffset, long nextOffset, int done, int acquired, int waiting, long begunMillis)
+            implements ShareReply {
 
         public static final long NEVER_READ = -1;
+
+        public State(long startOffset, long nextOffset, int done, int acquired, int waiting) {
+            this(startOffset, nextOffset, done, acquired, waiting, 0);
+        }
 
         /**
          * The number of records that the group has yet to finish.

@@ -15,6 +15,7 @@ public sealed interface TransactionRequest {
      * @param timeoutMillis the time after which a transaction is aborted
      * @param producerId the producer's current id, if it wants to continue with a new epoch; otherwise {@link #UNKNOWN}
      * @param number null if the request is not ordered by a number
+     * @param onlyAborting refuses unless this is still the id's latest transaction, and is not committed; null for no condition
      */
     record InitProducer(
             int timeoutMillis,
@@ -22,9 +23,19 @@ public sealed interface TransactionRequest {
             short epoch,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            RequestNumber number)
+            RequestNumber number,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Begun onlyAborting)
             implements TransactionRequest {
         public static final long UNKNOWN = -1;
+
+        /** Identifies a transaction. The time is needed because clients before Kafka 4.0 keep their epoch. */
+        public record Begun(long producerId, short epoch, long startMillis) {}
+
+        public InitProducer(int timeoutMillis, long producerId, short epoch, @Nullable RequestNumber number) {
+            this(timeoutMillis, producerId, epoch, number, null);
+        }
 
         public InitProducer(int timeoutMillis, long producerId, short epoch) {
             this(timeoutMillis, producerId, epoch, null);

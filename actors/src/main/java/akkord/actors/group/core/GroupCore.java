@@ -277,8 +277,8 @@ public final class GroupCore {
         return out.drain();
     }
 
-    public List<GroupEffect> delete(Consumer<GroupReply.Deleted> to, long nowMillis) {
-        offsets.deleteGroup(to, nowMillis);
+    public List<GroupEffect> delete(long ifRevision, Consumer<GroupReply.Deleted> to, long nowMillis) {
+        offsets.deleteGroup(ifRevision, to, nowMillis);
         return out.drain();
     }
 
@@ -291,7 +291,8 @@ public final class GroupCore {
                         state.generation(),
                         state.protocolType(),
                         assignment(),
-                        members()));
+                        members(),
+                        state.revision()));
         return out.drain();
     }
 

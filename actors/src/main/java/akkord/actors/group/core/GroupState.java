@@ -34,6 +34,7 @@ import akkord.actors.group.core.streams.StreamsSnapshot;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.ConsumerBytes;
 import akkord.protocol.group.GroupPhase;
+import akkord.protocol.group.GroupRevision;
 import akkord.protocol.group.GroupType;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -389,6 +390,18 @@ final class GroupState {
     @Nullable
     String protocol() {
         return protocol;
+    }
+
+    /** See {@link GroupRevision}. The times tell a group from an earlier one with the same offsets. */
+    long revision() {
+        long commits = 0;
+        for (CommittedOffset each : offsets.values())
+            commits += GroupRevision.of(
+                    each.partition().topic().hashCode(),
+                    each.partition().partition(),
+                    each.offset(),
+                    each.committedMillis());
+        return GroupRevision.of(generation, emptySinceMillis, commits);
     }
 
     long emptySinceMillis() {

@@ -12,6 +12,7 @@ import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupReply;
 import akkord.protocol.group.GroupReply.KnownOffset;
 import akkord.protocol.group.GroupRequest;
+import akkord.protocol.group.GroupRevision;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.metadata.MetadataImage;
 import java.util.ArrayList;
@@ -149,10 +150,12 @@ final class Offsets {
         return topics::contains;
     }
 
-    void deleteGroup(Consumer<GroupReply.Deleted> to, long now) {
+    void deleteGroup(long ifRevision, Consumer<GroupReply.Deleted> to, long now) {
         Refusal why = !state.exists()
                 ? GroupRefusals.noSuchGroup()
                 : state.phase() != GroupPhase.EMPTY || state.roster().expectsAny() ? GroupRefusals.notEmpty() : null;
+        if (why == null && ifRevision != GroupRevision.NONE && ifRevision != state.revision())
+            why = GroupRevision.CHANGED;
         if (why == null) out.emit(new GroupRemoved(now));
         out.answer(to, new GroupReply.Deleted(why));
     }

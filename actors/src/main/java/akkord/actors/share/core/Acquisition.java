@@ -33,7 +33,7 @@ final class Acquisition {
 
     Acquired acquire(String member, ReadableLog readable, int recordsMax, long beginAt, long now) {
         ShareLimits at = limits.get();
-        begin(readable, beginAt);
+        begin(readable, beginAt, now);
         if (!state.hasBegun()) return new Acquired(null, List.of(), at.lockMillis(), state.startOffset());
         List<AcquiredRange> ranges = new ArrayList<>();
         long lockUntil = now + at.lockMillis();
@@ -66,9 +66,10 @@ final class Acquisition {
         return new Acquired(null, ranges, at.lockMillis(), state.startOffset());
     }
 
-    private void begin(ReadableLog readable, long beginAt) {
+    private void begin(ReadableLog readable, long beginAt, long now) {
         if (!state.hasBegun() && beginAt != Acquire.UNKNOWN)
-            out.emit(new Begun(Math.max(readable.start(), Math.min(beginAt, readable.end()))));
+            out.emit(new Begun(
+                    Math.max(readable.start(), Math.min(beginAt, readable.end())), new StartOrigin(now, null)));
         // records deleted from the log cannot be read, and would block the start offset forever
         if (state.hasBegun() && readable.start() > inFlight.start()) out.emit(new StartMoved(readable.start()));
     }

@@ -5,6 +5,8 @@ import akkord.actors.share.core.ShareEffect.LossCause;
 import akkord.actors.share.core.ShareEvent.Begun;
 import akkord.actors.share.core.ShareEvent.Forgotten;
 import akkord.actors.share.core.ShareEvent.Held;
+import akkord.protocol.domain.RequestNumber;
+import akkord.protocol.group.GroupRevision;
 import akkord.protocol.share.AckBatch;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DelayedRecords;
@@ -19,6 +21,7 @@ import akkord.protocol.share.ShareReply.StartSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one share-partition. Each method updates the state and returns the effects to run. The time
@@ -131,10 +134,16 @@ public final class ShareCore {
         return done(nowMillis);
     }
 
-    public List<ShareEffect> setStart(long offset, Consumer<StartSet> to, long nowMillis) {
-        out.emit(new Begun(offset));
-        delays.reset();
-        out.answer(to, new StartSet(null));
+    public List<ShareEffect> setStart(
+            long offset, @Nullable RequestNumber number, Consumer<StartSet> to, long nowMillis) {
+        boolean isLate = number != null && number.precedes(state.resetBy());
+        // A copy of the last reset must not undo what members have acknowledged since.
+        boolean isRepeated = number != null && number.equals(state.resetBy());
+        if (!isLate && !isRepeated) {
+            out.emit(new Begun(offset, new StartOrigin(nowMillis, number)));
+            delays.reset();
+        }
+        out.answer(to, new StartSet(isLate ? ShareRefusals.lateReset() : null));
         return done(nowMillis);
     }
 
@@ -143,7 +152,12 @@ public final class ShareCore {
         return !state.hasBegun() && state.letters().all().isEmpty();
     }
 
-    public List<ShareEffect> forget(Consumer<ShareReply.Forgotten> to, long nowMillis) {
+    /** @param ifBegunMillis see {@link akkord.protocol.share.ShareCommand.Forget} */
+    public List<ShareEffect> forget(@Nullable Long ifBegunMillis, Consumer<ShareReply.Forgotten> to, long nowMillis) {
+        if (ifBegunMillis != null && state.hasBegun() && ifBegunMillis != state.begunMillis()) {
+            out.answer(to, new ShareReply.Forgotten(GroupRevision.CHANGED));
+            return done(nowMillis);
+        }
         List<DeadLetter> letters = state.letters().all();
         if (state.hasBegun() || !letters.isEmpty()) out.emit(new Forgotten());
         if (!letters.isEmpty()) out.lost(new LettersLost(letters, LossCause.FORGOTTEN));

@@ -4,6 +4,7 @@ import akkord.protocol.share.DeadLetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The persisted events of a share-partition. They hold results, so replay does not depend on the rules that computed
@@ -11,8 +12,16 @@ import java.util.List;
  */
 public sealed interface ShareEvent extends SharePersisted {
 
-    /** The start offset was initialized or reset. All earlier acknowledgements are discarded. */
-    record Begun(long startOffset) implements ShareEvent {}
+    /**
+     * The start offset was initialized or reset. All earlier acknowledgements are discarded.
+     *
+     * @param origin null in events of older versions
+     */
+    record Begun(
+            long startOffset,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            StartOrigin origin) implements ShareEvent {}
 
     /** The log has deleted the records before {@code startOffset}. */
     record StartMoved(long startOffset) implements ShareEvent {}

@@ -3,7 +3,7 @@ package akkord.actors.share.core;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 
-/** The errors of acknowledgements. */
+/** The errors of acknowledgements and resets. */
 final class ShareRefusals {
 
     private ShareRefusals() {}
@@ -25,6 +25,12 @@ final class ShareRefusals {
                             case ACKNOWLEDGED -> "they have been accepted";
                             case ARCHIVED -> "they have been given up";
                         });
+    }
+
+    static Refusal lateReset() {
+        return new Refusal(
+                ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                "a later request of the same sender has set this offset already: this one arrived too late");
     }
 
     static Refusal noRenewals() {

@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param letters the due dead letters, oldest first; null in snapshots of older versions
  * @param held the locks, if the last event was a graceful stop; otherwise null, as in snapshots of older versions
  * @param deferred null unless some offsets wait for their time
+ * @param origin of the start offset; null if there is none, or an older version set it
  */
 public record ShareSnapshot(
         long startOffset,
         List<StoredStretch> stretches,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DeadLetter> letters,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Held held,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Deferred deferred)
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Deferred deferred,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StartOrigin origin)
         implements SharePersisted {
 
     /** See {@link DeferredOffsets}. */
@@ -29,7 +31,7 @@ public record ShareSnapshot(
 
     public ShareSnapshot(
             long startOffset, List<StoredStretch> stretches, List<DeadLetter> letters, @Nullable Held held) {
-        this(startOffset, stretches, letters, held, null);
+        this(startOffset, stretches, letters, held, null, null);
     }
 
     public ShareSnapshot {

@@ -6,6 +6,7 @@ import akkord.actors.share.core.ShareEvent.Forgotten;
 import akkord.actors.share.core.ShareEvent.Held;
 import akkord.actors.share.core.ShareEvent.LettersDone;
 import akkord.actors.share.core.ShareEvent.StartMoved;
+import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.share.ShareReply.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ final class ShareState {
     private @Nullable DeferredOffsets deferred;
 
     private boolean begun;
+    private @Nullable StartOrigin origin;
     /** The leader epoch in which the current locks were acquired. */
     private int leaderEpoch;
     /** The last event if it is a {@link Held}; otherwise null. */
@@ -27,7 +29,7 @@ final class ShareState {
 
     void apply(ShareEvent event) {
         handedOver = event instanceof Held held ? held : null;
-        if (event instanceof Begun at) begin(at.startOffset());
+        if (event instanceof Begun at) begin(at.startOffset(), at.origin());
         else if (event instanceof StartMoved to) {
             inFlight.startAt(to.startOffset());
             undefer(0, to.startOffset());
@@ -92,14 +94,16 @@ final class ShareState {
         held().forEach(each -> inFlight.put(each.undelivered()));
     }
 
-    private void begin(long startOffset) {
+    private void begin(long startOffset, @Nullable StartOrigin by) {
         begun = true;
+        origin = by;
         deferred = null;
         inFlight.clear(startOffset);
     }
 
     private void forget() {
         begun = false;
+        origin = null;
         deferred = null;
         inFlight.clear(0);
         letters.clear();
@@ -109,7 +113,7 @@ final class ShareState {
         forget();
         letters.add(snapshot.letters());
         if (snapshot.startOffset() == State.NEVER_READ) return;
-        begin(snapshot.startOffset());
+        begin(snapshot.startOffset(), snapshot.origin());
         snapshot.stretches().forEach(each -> inFlight.put(InFlightRange.of(each)));
         if (snapshot.deferred() != null) deferred = new DeferredOffsets(snapshot.deferred());
         if (snapshot.held() != null) apply(snapshot.held());
@@ -120,7 +124,12 @@ final class ShareState {
         List<StoredStretch> stored = new ArrayList<>();
         inFlight.all().forEach(each -> Changed.append(stored, each.stored()));
         return new ShareSnapshot(
-                inFlight.start(), stored, letters.all(), handedOver, deferred == null ? null : deferred.stored());
+                inFlight.start(),
+                stored,
+                letters.all(),
+                handedOver,
+                deferred == null ? null : deferred.stored(),
+                origin);
     }
 
     InFlight inFlight() {
@@ -135,6 +144,17 @@ final class ShareState {
         return begun;
     }
 
+    /** See {@link State#begunMillis}. */
+    long begunMillis() {
+        return origin == null ? 0 : origin.atMillis();
+    }
+
+    /** The number of the request that set the start offset; null if there was none. */
+    @Nullable
+    RequestNumber resetBy() {
+        return origin == null ? null : origin.request();
+    }
+
     long startOffset() {
         return begun ? inFlight.start() : State.NEVER_READ;
     }
@@ -147,7 +167,8 @@ final class ShareState {
                 inFlight.end(),
                 count(-waiting, Phase.ACKNOWLEDGED, Phase.ARCHIVED),
                 count(0, Phase.ACQUIRED),
-                count(waiting, Phase.AVAILABLE));
+                count(waiting, Phase.AVAILABLE),
+                begunMillis());
     }
 
     /** At most Integer.MAX_VALUE: the gaps of a compacted log can be longer. */

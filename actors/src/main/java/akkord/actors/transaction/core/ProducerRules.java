@@ -48,6 +48,8 @@ final class ProducerRules {
         RequestNumber number = request.number();
         if (number != null && number.equals(state().initRequest())) return repeated();
         if (number != null && number.precedes(state().initRequest())) return refuse(refusals.lateBegin());
+        if (request.onlyAborting() != null && !isOpenOrFenced(request.onlyAborting()))
+            return refuse(refusals.lateAbort());
         // As in Kafka, an unknown or expired transactional id accepts any producer id, and replaces it with a new one.
         if (former != null && state().phase() != TransactionPhase.DEAD && !isCurrentOrPrevious(former))
             return refuse(refusals.fenced(former));
@@ -70,6 +72,14 @@ final class ProducerRules {
         if (state().phase() != TransactionPhase.EMPTY) return refuse(refusals.lateBegin());
         ProducerIdentity producer = state().producer();
         return Attempt.done(new TransactionReply.ProducerGiven(null, producer.id(), producer.epoch()));
+    }
+
+    /** An abort takes several attempts, and the later ones find the transaction aborted and its epoch bumped. */
+    private boolean isOpenOrFenced(InitProducer.Begun transaction) {
+        ProducerIdentity producer = new ProducerIdentity(transaction.producerId(), transaction.epoch());
+        return state().phase() == TransactionPhase.ONGOING
+                ? producer.equals(state().producer()) && state().startMillis() == transaction.startMillis()
+                : state().hasEnded(false) && producer.equals(state().former());
     }
 
     /** Whether {@code former} is the current identity or its direct predecessor. Any other has been fenced. */

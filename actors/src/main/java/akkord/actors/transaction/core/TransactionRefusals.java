@@ -36,6 +36,12 @@ final class TransactionRefusals {
                         + ", or a transaction took longer than its timeout");
     }
 
+    Refusal lateAbort() {
+        return new Refusal(
+                ErrorCode.INVALID_TXN_STATE,
+                "the transaction of transactional id " + transactionalId + " that was to be aborted has ended already");
+    }
+
     Refusal lateBegin() {
         return new Refusal(
                 ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,

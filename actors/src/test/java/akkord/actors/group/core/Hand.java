@@ -23,6 +23,7 @@ import akkord.protocol.group.GroupReply;
 import akkord.protocol.group.GroupRequest;
 import akkord.protocol.group.GroupRequest.MemberProtocol;
 import akkord.protocol.group.GroupRequest.OffsetToCommit;
+import akkord.protocol.group.GroupRevision;
 import akkord.protocol.group.StreamsDescribed;
 import akkord.protocol.group.StreamsHeartbeat;
 import akkord.protocol.group.StreamsHeartbeatSeen;
@@ -281,8 +282,9 @@ final class Hand {
     }
 
     ErrorCode delete() {
-        return code(
-                this.<GroupReply.Deleted>await(to -> core.delete(to, now)).get().why());
+        return code(this.<GroupReply.Deleted>await(to -> core.delete(GroupRevision.NONE, to, now))
+                .get()
+                .why());
     }
 
     GroupReply.Described describe() {

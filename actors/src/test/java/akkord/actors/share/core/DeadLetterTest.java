@@ -163,7 +163,7 @@ class DeadLetterTest {
     @Test
     void aGroupThatBeginsAnewStillOwesItsLetters() {
         reject(0, 2);
-        share.carryOut(share.core.setStart(0, told -> {}, share.now));
+        share.carryOut(share.core.setStart(0, null, told -> {}, share.now));
         assertThat(due()).containsExactly(new DeadLetter(0, 2, 1, REJECTED));
         reject(0, 0);
         share.copied(3, false);
@@ -173,7 +173,7 @@ class DeadLetterTest {
     @Test
     void aGroupThatIsForgottenOwesNothingAndThatIsSaid() {
         reject(0, 2);
-        share.carryOut(share.core.forget(told -> {}, share.now));
+        share.carryOut(share.core.forget(null, told -> {}, share.now));
         assertThat(due()).isEmpty();
         assertThat(share.lost)
                 .containsExactly(new ShareEffect.LettersLost(

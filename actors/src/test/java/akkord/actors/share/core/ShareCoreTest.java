@@ -4,11 +4,14 @@ import static akkord.protocol.domain.ErrorCode.INVALID_RECORD_STATE;
 import static akkord.protocol.domain.ErrorCode.INVALID_REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.domain.RequestNumber;
+import akkord.protocol.group.GroupRevision;
 import akkord.protocol.share.AckBatch;
 import akkord.protocol.share.AckType;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareCommand.Acquire;
+import akkord.protocol.share.ShareReply;
 import akkord.protocol.share.ShareReply.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +53,11 @@ class ShareCoreTest {
     void theStartMovesOnPastWhatIsDoneWith() {
         share.acquire("a", 10);
         assertThat(share.acknowledge("a", 5, 9, ACCEPT)).isNull();
-        assertThat(share.state()).isEqualTo(new State(0, 10, 5, 5, 0));
+        assertThat(share.state()).isEqualTo(new State(0, 10, 5, 5, 0, share.now));
         assertThat(share.acknowledge("a", 0, 2, ACCEPT, GAP, REJECT)).isNull();
         assertThat(share.start()).isEqualTo(3);
         assertThat(share.acknowledge("a", 3, 4, REJECT)).isNull();
-        assertThat(share.state()).isEqualTo(new State(10, 10, 0, 0, 0));
+        assertThat(share.state()).isEqualTo(new State(10, 10, 0, 0, 0, share.now));
     }
 
     @Test
@@ -338,13 +341,41 @@ class ShareCoreTest {
     }
 
     @Test
+    void aLateOrRepeatedResetChangesNothing() {
+        List<ShareReply.StartSet> replies = new ArrayList<>();
+        share.carryOut(share.core.setStart(5, new RequestNumber(7, 2), replies::add, share.now));
+        share.acquire("a", 2);
+        share.acknowledge("a", 5, 6, ACCEPT);
+        share.failOver();
+
+        share.carryOut(share.core.setStart(5, new RequestNumber(7, 2), replies::add, share.now));
+        share.carryOut(share.core.setStart(1, new RequestNumber(7, 1), replies::add, share.now));
+
+        assertThat(replies).map(ShareReply.StartSet::why).containsExactly(null, null, ShareRefusals.lateReset());
+        assertThat(share.state().startOffset()).isEqualTo(7);
+    }
+
+    @Test
+    void aLateDeletionSparesAStartThatWasSetSince() {
+        share.acquire("a", 2);
+        long begunMillis = share.state().begunMillis();
+        share.carryOut(share.core.setStart(0, null, told -> {}, ++share.now));
+
+        List<ShareReply.Forgotten> replies = new ArrayList<>();
+        share.carryOut(share.core.forget(begunMillis, replies::add, share.now));
+
+        assertThat(replies).containsExactly(new ShareReply.Forgotten(GroupRevision.CHANGED));
+        assertThat(share.state().startOffset()).isZero();
+    }
+
+    @Test
     void theStartIsSetAndForgottenByOrder() {
         share.acquire("a", 10);
         share.acknowledge("a", 0, 9, ACCEPT);
-        share.carryOut(share.core.setStart(3, told -> {}, share.now));
-        assertThat(share.state()).isEqualTo(new State(3, 3, 0, 0, 0));
+        share.carryOut(share.core.setStart(3, null, told -> {}, share.now));
+        assertThat(share.state()).isEqualTo(new State(3, 3, 0, 0, 0, share.now));
         assertThat(share.acquire("a", 2)).isEqualTo("3..4 x1");
-        share.carryOut(share.core.forget(told -> {}, share.now));
+        share.carryOut(share.core.forget(null, told -> {}, share.now));
         assertThat(share.acknowledge("a", 3, 4, ACCEPT)).isEqualTo(INVALID_REQUEST);
         share.failOver();
         assertThat(share.state().startOffset()).isEqualTo(State.NEVER_READ);

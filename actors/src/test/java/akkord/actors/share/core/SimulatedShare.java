@@ -89,7 +89,7 @@ final class SimulatedShare {
         note("start set to " + offset);
         writeAll();
         facts.begunAnew(offset);
-        took(core.setStart(offset, answer -> {}, now));
+        took(core.setStart(offset, null, answer -> {}, now));
         writeAll();
     }
 
@@ -98,7 +98,7 @@ final class SimulatedShare {
         writeAll();
         facts.forgotten();
         facts.owesNothing();
-        took(core.forget(answer -> {}, now));
+        took(core.forget(null, answer -> {}, now));
         writeAll();
     }
 

@@ -179,6 +179,23 @@ class KnownTroubleTest {
         assertThat(hand.begin(6, 1)).as("another sender").isEqualTo("7/3");
     }
 
+    @Test
+    void aLateForcedAbortSparesTheNextTransactionAndTheNextProducer() {
+        hand.init();
+        hand.join(7, 0, 1);
+        long first = hand.now++;
+        assertThat(hand.forceAbort(7, 0, first - 1))
+                .as("an earlier one of the same epoch")
+                .isEqualTo("INVALID_TXN_STATE");
+        assertThat(hand.forceAbort(7, 0, first)).isEqualTo("7/2");
+
+        assertThat(hand.init()).isEqualTo("7/3");
+        assertThat(hand.forceAbort(7, 0, first)).isEqualTo("INVALID_TXN_STATE");
+        hand.join(7, 3, 1);
+        assertThat(hand.forceAbort(7, 0, first)).isEqualTo("INVALID_TXN_STATE");
+        assertThat(hand.core.describe().phase()).isEqualTo(TransactionPhase.ONGOING);
+    }
+
     /** apache/kafka#8239. */
     @Test
     void aFencingThatWasNotPersistedDidNotHappen() {

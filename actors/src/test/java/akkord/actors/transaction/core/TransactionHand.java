@@ -82,6 +82,17 @@ final class TransactionHand {
         return ask(to -> core.initProducer(request, to, now), this::given);
     }
 
+    /** As ForceAbort over gRPC. */
+    String forceAbort(long id, int epoch, long startMillis) {
+        InitProducer request = new InitProducer(
+                TIMEOUT_MILLIS,
+                InitProducer.UNKNOWN,
+                (short) -1,
+                null,
+                new InitProducer.Begun(id, (short) epoch, startMillis));
+        return ask(to -> core.initProducer(request, to, now), this::given);
+    }
+
     private String given(ProducerGiven reply) {
         return words(reply.why(), reply.producerId() + "/" + reply.epoch());
     }

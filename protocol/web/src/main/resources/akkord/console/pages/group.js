@@ -32,7 +32,10 @@ export function Group({ name }) {
   if (!described) return html`<${Heading} title=${name} within="Groups" /><${Problem} error=${error} />`;
 
   const { group, members, generation, protocol } = described;
-  const remove = () => call('Groups/Delete', { name }).then(() => go(link('groups')));
+  const remove = async () => {
+    await call('Groups/Delete', { name, ifRevision: (await call('Groups/Describe', { name })).revision });
+    go(link('groups'));
+  };
   return html`
     <${Heading} title=${name} within="Groups" note=${html`<${State} state=${group.state} /><span>${group.type} protocol</span>`}>
       <button class="danger" onClick=${() => open(html`<${Deletion} noun="group" name=${name} loss="its offsets" onDelete=${remove} />`)}>

@@ -48,9 +48,9 @@ export function Transactions() {
     <//>`;
 }
 
-const abortById = (id) => open(html`
+const abortById = (id, ifStartedMs) => open(html`
   <${Confirmation} title="Abort transaction" action="Abort" done="The transaction of ${id} is aborted."
-      onConfirm=${() => call('Transactions/ForceAbort', { transactionalId: id })}>
+      onConfirm=${() => call('Transactions/ForceAbort', { transactionalId: id, ifStartedMs })}>
     This aborts the open transaction of <b><bdi>${id}</bdi></b> and fences its producer. Readers of committed records skip what it wrote.
   <//>`);
 
@@ -77,7 +77,7 @@ export function Transaction({ name }) {
   ];
   return html`
     <${Heading} title=${name} within="Transactions" note=${html`<${State} state=${transaction.state} />`}>
-      ${isOpen(transaction) && html`<button class="danger" onClick=${() => abortById(name)}>Abort</button>`}
+      ${isOpen(transaction) && html`<button class="danger" onClick=${() => abortById(name, transaction.startedMs)}>Abort</button>`}
     <//>
     <${Problem} error=${error} />
     <${Figures} items=${[

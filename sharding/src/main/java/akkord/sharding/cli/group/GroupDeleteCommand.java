@@ -1,6 +1,7 @@
 package akkord.sharding.cli.group;
 
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
+import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
@@ -40,10 +41,21 @@ final class GroupDeleteCommand implements Callable<Integer> {
             for (String name : names) {
                 client.call(
                         Methods.DELETE_GROUP,
-                        DeleteGroupRequest.newBuilder().setName(name).build());
+                        DeleteGroupRequest.newBuilder()
+                                .setName(name)
+                                .setIfRevision(revision(client, name))
+                                .build());
                 Invocation.out(spec).println("Deleted group " + name + ".");
             }
         }
         return 0;
+    }
+
+    /** Keeps a late copy of the request from deleting a later group of this name. */
+    private static long revision(AkkordClient client, String name) throws InterruptedException {
+        return client.call(
+                        Methods.DESCRIBE_GROUP,
+                        DescribeGroupRequest.newBuilder().setName(name).build())
+                .getRevision();
     }
 }

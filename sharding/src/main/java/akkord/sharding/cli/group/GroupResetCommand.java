@@ -1,6 +1,7 @@
 package akkord.sharding.cli.group;
 
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeGroupResponse;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.GroupOffset;
@@ -86,9 +87,10 @@ final class GroupResetCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
-            Map<Integer, Long> before = committed(client);
+            DescribeGroupResponse described = describe(client);
+            Map<Integer, Long> before = committed(described);
             SetGroupOffsetsRequest.Builder request =
-                    SetGroupOffsetsRequest.newBuilder().setName(group);
+                    SetGroupOffsetsRequest.newBuilder().setName(group).setIfRevision(described.getRevision());
             Table table = new Table("TOPIC", "PARTITION", "FROM", "TO");
             for (PartitionDescription partition : partitions(client)) {
                 long offset = offset(client, partition, before.get(partition.getPartition()));
@@ -105,25 +107,27 @@ final class GroupResetCommand implements Callable<Integer> {
         return 0;
     }
 
-    /**
-     * The group's committed offsets in this topic, by partition. Empty if the group does not exist and --create is
-     * given.
-     */
-    private Map<Integer, Long> committed(AkkordClient client) throws InterruptedException {
+    /** The group's committed offsets in this topic, by partition. */
+    private Map<Integer, Long> committed(DescribeGroupResponse described) {
         Map<Integer, Long> offsets = new HashMap<>();
+        for (GroupOffset offset : described.getOffsetsList())
+            if (offset.getTopic().equals(topic)) offsets.put(offset.getPartition(), offset.getOffset());
+        return offsets;
+    }
+
+    /** Empty if the group does not exist and --create is given. */
+    private DescribeGroupResponse describe(AkkordClient client) throws InterruptedException {
         try {
-            DescribeGroupRequest request =
-                    DescribeGroupRequest.newBuilder().setName(group).build();
-            for (GroupOffset offset :
-                    client.call(Methods.DESCRIBE_GROUP, request).getOffsetsList())
-                if (offset.getTopic().equals(topic)) offsets.put(offset.getPartition(), offset.getOffset());
+            return client.call(
+                    Methods.DESCRIBE_GROUP,
+                    DescribeGroupRequest.newBuilder().setName(group).build());
         } catch (ServerRefusedException none) {
             if (none.code() != Status.Code.NOT_FOUND) throw none;
             if (!create)
                 throw new CommandFailedException("There is no group " + group
                         + ": look at 'akkord group list', or say --create to prepare a group that is yet to come.");
+            return DescribeGroupResponse.getDefaultInstance();
         }
-        return offsets;
     }
 
     private List<PartitionDescription> partitions(AkkordClient client) throws InterruptedException {

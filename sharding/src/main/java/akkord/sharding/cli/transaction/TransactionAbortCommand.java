@@ -1,5 +1,6 @@
 package akkord.sharding.cli.transaction;
 
+import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.HangingTransaction;
 import akkord.sharding.cli.Connection;
@@ -52,7 +53,7 @@ final class TransactionAbortCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ForceAbortRequest request = request();
         try (AkkordClient client = connection.open()) {
-            client.call(Methods.FORCE_ABORT, request);
+            client.call(Methods.FORCE_ABORT, request.hasHanging() ? request : ofOpenTransaction(client, request));
             Invocation.out(spec)
                     .println(
                             request.hasHanging()
@@ -60,6 +61,18 @@ final class TransactionAbortCommand implements Callable<Integer> {
                                     : "Aborted transaction " + id + ".");
         }
         return 0;
+    }
+
+    /** Keeps a late copy of the request from aborting a later transaction of the id. */
+    private static ForceAbortRequest ofOpenTransaction(AkkordClient client, ForceAbortRequest request)
+            throws InterruptedException {
+        DescribeTransactionRequest describe = DescribeTransactionRequest.newBuilder()
+                .setTransactionalId(request.getTransactionalId())
+                .build();
+        long startedMillis = client.call(Methods.DESCRIBE_TRANSACTION, describe)
+                .getTransaction()
+                .getStartedMs();
+        return request.toBuilder().setIfStartedMs(startedMillis).build();
     }
 
     private ForceAbortRequest request() {

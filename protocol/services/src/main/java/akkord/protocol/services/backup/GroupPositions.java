@@ -130,7 +130,7 @@ final class GroupPositions {
         for (OffsetToCommit offset : offsets)
             starts.put(new TopicIdPartition(offset.topicId(), offset.partition().partition()), offset.offset());
         return context.shares()
-                .set(group, starts, context.metadata().image().version())
+                .set(group, starts, context.metadata().image().version(), null)
                 .thenAccept(changed -> {
                     check(changed.why());
                     changed.refused().values().forEach(GroupPositions::check);

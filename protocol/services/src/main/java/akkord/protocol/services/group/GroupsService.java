@@ -16,6 +16,7 @@ import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupReply;
 import akkord.protocol.group.GroupRequest;
 import akkord.protocol.group.GroupRequest.OffsetToCommit;
+import akkord.protocol.group.GroupRevision;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.group.StreamsDescribed;
 import akkord.protocol.group.TopicIdPartitions;
@@ -91,10 +92,11 @@ public final class GroupsService implements Groups {
                 .thenCompose(described -> described.phase() == GroupPhase.DEAD
                         ? CompletableFuture.failedFuture(
                                 new RefusedException(ErrorCode.GROUP_ID_NOT_FOUND, "there is no group " + name))
-                        : offsets(name, described.type())
+                        : positions(name, described)
                                 .thenCombine(
                                         partitions(name, described),
-                                        (offsets, partitions) -> description(name, described, offsets, partitions)));
+                                        (positions, partitions) ->
+                                                description(name, described, positions, partitions)));
     }
 
     /** Each member's assigned partitions, by member id. */
@@ -134,17 +136,20 @@ public final class GroupsService implements Groups {
         return named;
     }
 
-    private CompletionStage<List<GroupOffset>> offsets(String name, GroupType type) {
-        if (type == GroupType.SHARE)
+    private record Positions(List<GroupOffset> offsets, long revision) {}
+
+    private CompletionStage<Positions> positions(String name, GroupReply.Described group) {
+        if (group.type() == GroupType.SHARE)
             return shares.shares(name)
                     .thenCompose(known -> shares.read(name, List.copyOf(TopicIdPartitions.each(known.partitions()))))
-                    .thenApply(this::ofShares);
+                    .thenApply(keepers -> new Positions(ofShares(keepers), ShareOffsets.revision(group, keepers)));
         GroupRequest.FetchOffsets all = GroupRequest.FetchOffsets.byAnybody(null);
         return groups.<GroupReply.OffsetsFetched>ask(name, replyTo -> new GroupCommand.FetchOffsets(all, replyTo))
                 .thenApply(fetched -> fetched.offsets().stream()
                         .filter(known -> !known.isOfFormerTopic(metadata.image()))
                         .map(this::offset)
-                        .toList());
+                        .toList())
+                .thenApply(offsets -> new Positions(offsets, ShareOffsets.revision(group, List.of())));
     }
 
     /** The offsets of a share group, without partitions whose start offset is not known. */
@@ -165,11 +170,12 @@ public final class GroupsService implements Groups {
     private static DescribeGroupResponse description(
             String name,
             GroupReply.Described described,
-            List<GroupOffset> offsets,
+            Positions positions,
             Map<String, List<TopicPartition>> partitions) {
         DescribeGroupResponse.Builder response = DescribeGroupResponse.newBuilder()
                 .setGroup(summary(name, described.phase(), described.protocolType(), described.type()))
                 .setGeneration(described.generation())
+                .setRevision(positions.revision())
                 .setProtocol(Objects.requireNonNullElse(described.protocol(), ""));
         for (GroupReply.DescribedMember member : described.members())
             response.addMembersBuilder()
@@ -185,7 +191,7 @@ public final class GroupsService implements Groups {
                                     .setPartition(partition.partition())
                                     .build())
                             .toList());
-        offsets.stream()
+        positions.offsets().stream()
                 .sorted(Comparator.comparing(GroupOffset::getTopic).thenComparing(GroupOffset::getPartition))
                 .forEach(response::addOffsets);
         return response.build();
@@ -218,15 +224,28 @@ public final class GroupsService implements Groups {
         // Of two concurrent calls without numbers either may come last, so the overtaken one has succeeded.
         Predicate<Refusal> fails = why -> ofClient != null || why.code() != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
         return groups.<GroupReply.Described>ask(name, GroupCommand.Describe::new)
-                .thenCompose(group ->
-                        group.type() == GroupType.SHARE ? start(name, offsets) : commit(name, offsets, number, fails));
+                .thenCompose(group -> unchanged(name, group, in.getIfRevision()))
+                .thenCompose(group -> group.type() == GroupType.SHARE
+                        ? start(name, offsets, ofClient)
+                        : commit(name, offsets, number, fails));
     }
 
-    private CompletionStage<SetGroupOffsetsResponse> start(String name, List<OffsetToCommit> offsets) {
+    /** Fails if the group has another revision. One with members passes, so that its coordinator gives the reason. */
+    private CompletionStage<GroupReply.Described> unchanged(String name, GroupReply.Described group, long revision) {
+        if (revision == GroupRevision.NONE || !group.members().isEmpty())
+            return CompletableFuture.completedFuture(group);
+        return positions(name, group).thenApply(now -> {
+            if (now.revision() != revision) throw new RefusedException(GroupRevision.CHANGED);
+            return group;
+        });
+    }
+
+    private CompletionStage<SetGroupOffsetsResponse> start(
+            String name, List<OffsetToCommit> offsets, @Nullable RequestNumber number) {
         Map<TopicIdPartition, Long> starts = new HashMap<>();
         for (OffsetToCommit offset : offsets)
             starts.put(new TopicIdPartition(offset.topicId(), offset.partition().partition()), offset.offset());
-        return shares.set(name, starts, metadata.image().version()).thenApply(changed -> {
+        return shares.set(name, starts, metadata.image().version(), number).thenApply(changed -> {
             Refusal why = changed.why() != null
                     ? changed.why()
                     : changed.refused().values().stream().findFirst().orElse(null);
@@ -273,7 +292,11 @@ public final class GroupsService implements Groups {
 
     @Override
     public CompletionStage<DeleteGroupResponse> delete(DeleteGroupRequest in) {
-        return shares.delete(GroupName.checked(in.getName())).thenApply(deleted -> {
+        String name = GroupName.checked(in.getName());
+        CompletionStage<GroupReply.Deleted> deletion = in.getIfRevision() == GroupRevision.NONE
+                ? shares.delete(name)
+                : shares.delete(name, in.getIfRevision());
+        return deletion.thenApply(deleted -> {
             @Nullable Refusal why = deleted.why();
             if (why != null) throw new RefusedException(why);
             return DeleteGroupResponse.getDefaultInstance();

@@ -67,7 +67,8 @@ public final class TransactionsService implements Transactions {
         return fence(
                         id,
                         (int) Math.min(Integer.MAX_VALUE, timeoutMillis),
-                        RequestNumber.of(in.getSender(), in.getSequence()))
+                        RequestNumber.of(in.getSender(), in.getSequence()),
+                        null)
                 .thenApply(given -> BeginTransactionResponse.newBuilder()
                         .setTransaction(TransactionPosition.begun(
                                         id,
@@ -90,9 +91,12 @@ public final class TransactionsService implements Transactions {
 
     /** Fences the id's current producer and aborts its open transaction. */
     private CompletionStage<TransactionReply.ProducerGiven> fence(
-            String id, int timeoutMillis, @Nullable RequestNumber number) {
+            String id,
+            int timeoutMillis,
+            @Nullable RequestNumber number,
+            TransactionRequest.InitProducer.@Nullable Begun onlyAborting) {
         TransactionRequest.InitProducer anew = new TransactionRequest.InitProducer(
-                timeoutMillis, TransactionRequest.InitProducer.UNKNOWN, (short) -1, number);
+                timeoutMillis, TransactionRequest.InitProducer.UNKNOWN, (short) -1, number, onlyAborting);
         return coordinators.ask(
                 id, TransactionReply.ProducerGiven::why, replyTo -> new TransactionCommand.InitProducer(anew, replyTo));
     }
@@ -241,15 +245,28 @@ public final class TransactionsService implements Transactions {
         return open.list(in);
     }
 
+    private CompletionStage<TransactionReply.ProducerGiven> abortOpen(
+            String id, TransactionReply.Described last, ForceAbortRequest in) {
+        if (last.phase() != TransactionPhase.ONGOING)
+            return refused(ErrorCode.INVALID_TXN_STATE, notOpen(id, last.phase()));
+        if (in.hasIfStartedMs() && in.getIfStartedMs() != last.startMillis())
+            return refused(
+                    ErrorCode.INVALID_TXN_STATE,
+                    "the transaction of \"" + id + "\" that began at that time has ended, and a later one is open");
+        return fence(
+                id,
+                last.timeoutMillis(),
+                null,
+                new TransactionRequest.InitProducer.Begun(last.producerId(), last.epoch(), last.startMillis()));
+    }
+
     @Override
     public CompletionStage<ForceAbortResponse> forceAbort(ForceAbortRequest in) {
         return switch (in.getWhatCase()) {
             case TRANSACTIONAL_ID -> {
                 String id = checked(in.getTransactionalId());
                 yield described(id)
-                        .thenCompose(described -> described.phase() == TransactionPhase.ONGOING
-                                ? fence(id, described.timeoutMillis(), null)
-                                : refused(ErrorCode.INVALID_TXN_STATE, notOpen(id, described.phase())))
+                        .thenCompose(described -> abortOpen(id, described, in))
                         .thenApply(done -> ForceAbortResponse.getDefaultInstance());
             }
             case HANGING -> open.abort(in);

@@ -86,7 +86,7 @@ final class AlterShareGroupOffsetsHandler implements RequestHandler<AlterShareGr
             long metadataVersion,
             Map<TopicIdPartition, AlterShareGroupOffsetsResponsePartition> places,
             AlterShareGroupOffsetsResponseData response) {
-        offsets.set(group, starts, metadataVersion).whenComplete((changed, failure) -> {
+        offsets.set(group, starts, metadataVersion, null).whenComplete((changed, failure) -> {
             if (failure != null) call.answer(refused(Coordinators.code(failure), null));
             else if (changed.why() != null)
                 call.answer(
