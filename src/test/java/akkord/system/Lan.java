@@ -1,10 +1,12 @@
 package akkord.system;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -26,6 +28,9 @@ final class Lan implements AutoCloseable {
     /** The last byte of the address of each node that has moved. */
     private final Map<Integer, Integer> moved = new HashMap<>();
 
+    /** The process that delays the frames; null if the cables are short. */
+    private @Nullable Process delays;
+
     private Lan(int network, int size) {
         this.network = network;
         this.size = size;
@@ -33,18 +38,43 @@ final class Lan implements AutoCloseable {
 
     /** For nodes 1 to {@code size}. It takes Linux, its program {@code ip}, and root; else the test is passed over. */
     static Lan of(int size) {
+        return of(size, Duration.ZERO);
+    }
+
+    /** The same with this round trip between two nodes, and half of it to the clients. That also takes Python. */
+    static Lan of(int size, Duration roundTrip) {
         int network = 0;
         while (network < NETWORKS && !ip("link add " + bridge(network) + " type bridge")) network++;
         Assumptions.assumeTrue(network < NETWORKS, "links can be cut only on Linux, with `ip` and as root");
         Lan lan = new Lan(network, size);
         Runtime.getRuntime().addShutdownHook(new Thread(lan::remove));
         try {
+            if (!roundTrip.isZero()) lan.delay(roundTrip.dividedBy(4));
             lan.build();
         } catch (AssertionError e) {
             lan.remove();
             Assumptions.abort("links can be cut only where namespaces can be made: " + e.getMessage());
         }
         return lan;
+    }
+
+    private void delay(Duration eachCable) {
+        List<String> command = new ArrayList<>(List.of(
+                "/usr/bin/python3",
+                Akkord.home().resolve("src/test/clients/network/delay.py").toString(),
+                Double.toString(eachCable.toNanos() / 1e6)));
+        for (int node = 1; node <= size; node++) command.addAll(List.of(name(node), farEnd(node)));
+        try {
+            delays = new ProcessBuilder(command).redirectErrorStream(true).start();
+            String line = delays.inputReader().readLine();
+            if (!"ready".equals(line)) throw new AssertionError("no TAP devices: " + line);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private String farEnd(int node) {
+        return name(node) + "n";
     }
 
     private void build() {
@@ -56,7 +86,8 @@ final class Lan implements AutoCloseable {
 
     private void plugIn(int node) {
         must("netns add " + name(node));
-        must("link add " + name(node) + " type veth peer name eth0 address " + hardware(node) + " netns " + name(node));
+        String eth0 = " name eth0 address " + hardware(node) + " netns " + name(node);
+        must(delays == null ? "link add " + name(node) + " type veth peer" + eth0 : "link set " + farEnd(node) + eth0);
         must("link set " + name(node) + " master " + bridge(network) + " up");
         must("-n " + name(node) + " addr add " + host(node) + "/24 dev eth0");
         must("-n " + name(node) + " link set lo up");
@@ -177,6 +208,7 @@ final class Lan implements AutoCloseable {
     }
 
     private void remove() {
+        if (delays != null) delays.destroy();
         for (int node = 1; node <= size; node++) {
             ip("link del " + name(node));
             ip("netns del " + name(node));

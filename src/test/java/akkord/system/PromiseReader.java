@@ -29,20 +29,34 @@ final class PromiseReader implements AutoCloseable {
     private volatile String failure = "";
 
     PromiseReader(String servers, String topic, int count) {
+        this(servers, topic, count, "");
+    }
+
+    /** @param rack its {@code client.rack}; empty for none */
+    PromiseReader(String servers, String topic, int count, String rack) {
         this.topic = topic;
         this.partitions = IntStream.range(0, count)
                 .mapToObj(number -> new TopicPartition(topic, number))
                 .toList();
         this.consumer = new KafkaConsumer<>(
                 Map.of(
-                        "bootstrap.servers", servers,
+                        "bootstrap.servers",
+                        servers,
                         // what was given out is never taken back, so there is nothing to reset to
-                        "auto.offset.reset", "none",
-                        "check.crcs", true,
-                        "request.timeout.ms", 4_000,
-                        "default.api.timeout.ms", 60_000,
-                        "reconnect.backoff.ms", 20,
-                        "reconnect.backoff.max.ms", 200),
+                        "auto.offset.reset",
+                        "none",
+                        "check.crcs",
+                        true,
+                        "client.rack",
+                        rack,
+                        "request.timeout.ms",
+                        4_000,
+                        "default.api.timeout.ms",
+                        60_000,
+                        "reconnect.backoff.ms",
+                        20,
+                        "reconnect.backoff.max.ms",
+                        200),
                 new ByteArrayDeserializer(),
                 new StringDeserializer());
         this.thread = new Thread(this::read, "reader of " + topic);
@@ -81,7 +95,16 @@ final class PromiseReader implements AutoCloseable {
         return broken;
     }
 
-    private synchronized long next(int partition) {
+    /** The followers that it reads from now, one for each partition that it does not read from the leader. */
+    List<Integer> followers() {
+        return consumer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals("preferred-read-replica"))
+                .map(metric -> ((Number) metric.metricValue()).intValue())
+                .filter(node -> node >= 0)
+                .toList();
+    }
+
+    synchronized long next(int partition) {
         List<ReplicaFiles.Stored> given = given(partition);
         return given.isEmpty() ? 0 : given.get(given.size() - 1).offset() + 1;
     }

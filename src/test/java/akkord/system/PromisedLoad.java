@@ -24,6 +24,7 @@ final class PromisedLoad implements AutoCloseable {
     private final PromiseWriter two;
     private final PromiseReader reader;
     private final List<PromiseWriter> patient = new ArrayList<>();
+    private final List<PromiseReader> readersInRacks = new ArrayList<>();
     private final LongSupplier pauseNanos;
     private Set<Integer> removed = Set.of();
 
@@ -56,6 +57,13 @@ final class PromisedLoad implements AutoCloseable {
     PromisedLoad withPatience() {
         patient.add(PromiseWriter.patient("patient", topic, promises, pauseNanos));
         return this;
+    }
+
+    /** One more consumer, in a rack. It is checked and closed with the other one. */
+    PromiseReader readerIn(String rack) {
+        PromiseReader added = new PromiseReader(topic.servers(), topic.topic, topic.partitions, rack);
+        readersInRacks.add(added);
+        return added;
     }
 
     /**
@@ -113,6 +121,7 @@ final class PromisedLoad implements AutoCloseable {
         // who has only now noticed that the others have removed it comes back first
         topic.superviseUntilWhole();
         assertThat(reader.end(promises)).isEmpty();
+        for (PromiseReader each : readersInRacks) assertThat(each.end(promises)).isEmpty();
         topic.stopAndCompare(promises);
     }
 
@@ -143,6 +152,7 @@ final class PromisedLoad implements AutoCloseable {
     public void close() {
         writers().forEach(PromiseWriter::close);
         reader.close();
+        readersInRacks.forEach(PromiseReader::close);
         topic.close();
     }
 }

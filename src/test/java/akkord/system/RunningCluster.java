@@ -128,6 +128,21 @@ final class RunningCluster implements AutoCloseable {
         return cluster.startAll();
     }
 
+    /** As {@link #on(Lan, Path, int, String...)}, in the racks of {@link #rackOf}. */
+    static RunningCluster inThreeRacks(Lan lan, Path folder, int count, String... options) {
+        RunningCluster cluster = new RunningCluster(folder);
+        for (int number = 1; number <= count; number++) {
+            String[] all = Arrays.copyOf(options, options.length + 1);
+            all[options.length] = "-Dakkord.rack=" + rackOf(number);
+            cluster.nodes.add(RunningNode.on(lan, number, folder.resolve("node-" + number), all));
+        }
+        return cluster.startAll();
+    }
+
+    static String rackOf(int nodeId) {
+        return "rack-" + nodeId % 3;
+    }
+
     /** Nodes that also load {@link akkord.system.entity.CounterPort}. */
     static RunningCluster withCounters(Path folder, int count) {
         return start(folder, count, COUNTERS);

@@ -17,6 +17,7 @@ final class PartitionHandle implements LocalPartition {
     private final PartitionRegistry registry;
     private volatile PartitionView view;
     private volatile long highWatermarkToKeep;
+    private volatile long followersStartOffset;
     private volatile CompactionProgress ownCompaction = CompactionProgress.NONE;
     private volatile CompactionProgress compaction = CompactionProgress.NONE;
 
@@ -50,7 +51,17 @@ final class PartitionHandle implements LocalPartition {
     /** @param watermarkToKeep the part of the view's high watermark that may be checkpointed */
     void publish(PartitionView newView, long watermarkToKeep) {
         highWatermarkToKeep = watermarkToKeep;
+        if (newView.leaderEpoch() != view.leaderEpoch()) followersStartOffset = 0;
         view = newView;
+    }
+
+    @Override
+    public long followersStartOffset() {
+        return followersStartOffset;
+    }
+
+    void followerStartsAt(long offset) {
+        if (offset > followersStartOffset) followersStartOffset = offset;
     }
 
     @Override

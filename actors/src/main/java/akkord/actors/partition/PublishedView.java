@@ -44,6 +44,11 @@ final class PublishedView {
                 core.compaction().own(), core.compaction().all());
     }
 
+    /** See {@link LocalPartition#followersStartOffset}. */
+    void followerStartsAt(long offset) {
+        handle.followerStartsAt(offset);
+    }
+
     LocalPartition partition() {
         return handle;
     }

@@ -122,11 +122,14 @@ final class Replica {
         ReplicaState before = core.state();
         List<ReplicaEffect> effects = core.on(event, SteadyTime.millis());
         if (core.state() != before) publish();
+        if (event instanceof ReplicaEvent.FollowerFetched fetched) view.followerStartsAt(fetched.logStartOffset());
         boolean compactionChanged = view.publishCompaction(core);
         if (compactionChanged
                 || core.state().logEndOffset() != before.logEndOffset()
                 || core.state().logStartOffset() != before.logStartOffset()) readers.logMoved();
         effects.forEach(this::run);
+        if (event instanceof ReplicaEvent.Replicated && core.state().highWatermark() > before.highWatermark())
+            readers.highWatermarkMoved(before.highWatermark(), core.state().highWatermark());
         if (core.state() != before) readers.stableBelow(lastStableOffset());
         timer.wakeAt(core.wakeAtMillis());
     }

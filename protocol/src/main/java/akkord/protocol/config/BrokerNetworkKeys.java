@@ -190,11 +190,9 @@ final class BrokerNetworkKeys {
                     .atLeast(0)
                     .inEffect()
                     .changeable(),
-            key(
-                    "replica.selector.class",
-                    STRING,
-                    null,
-                    "How a consumer is sent to a replica near it; unset, it reads from the leader."),
+            key("replica.selector.class", STRING, null, """
+                    With org.apache.kafka.common.replica.RackAwareReplicaSelector, a consumer reads from an in-sync replica in \
+                    its client.rack. With any other value it reads from the leader.""").inEffect(),
             key("num.replica.fetchers", INT, "1", "Connections over which a node fetches from each leader's node.")
                     .atLeast(1)
                     .changeable(),

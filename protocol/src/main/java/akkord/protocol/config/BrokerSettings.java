@@ -91,6 +91,11 @@ public final class BrokerSettings {
         return Optional.ofNullable(text("broker.rack"));
     }
 
+    /** Whether consumers are sent to followers in their rack. */
+    public boolean selectsReplicasByRack() {
+        return "org.apache.kafka.common.replica.RackAwareReplicaSelector".equals(text("replica.selector.class"));
+    }
+
     public long retentionCheckIntervalMillis() {
         return number("log.retention.check.interval.ms");
     }

@@ -15,6 +15,11 @@ public interface LocalPartition {
         return CompactionProgress.NONE;
     }
 
+    /** For a leader: the highest log start offset that a follower has reported in this epoch. */
+    default long followersStartOffset() {
+        return 0;
+    }
+
     /** The counters for reads of this replica. */
     default TopicTraffic traffic() {
         return TopicTraffic.UNREPORTED;

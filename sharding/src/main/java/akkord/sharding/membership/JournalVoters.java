@@ -13,12 +13,15 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.metadata.NodeImage;
 import akkord.sharding.allocation.NodeRole;
 import akkord.sharding.membership.VoterPlan.Change;
 import akkord.sharding.settings.NodeSettings;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -52,18 +55,19 @@ public final class JournalVoters {
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
     private final Votes votes;
-    private final Supplier<Set<Integer>> registered;
+    private final Supplier<Map<Integer, NodeImage>> registered;
     private final ForgottenVotes forgotten;
     private final ClusterEvents events;
     private final Duration checkInterval;
     private final Cluster cluster;
     private boolean changing;
+    private Optional<String> indispensableRack = Optional.empty();
 
     private JournalVoters(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             Votes votes,
-            Supplier<Set<Integer>> registered,
+            Supplier<Map<Integer, NodeImage>> registered,
             ForgottenVotes forgotten,
             ClusterEvents events,
             Duration checkInterval) {
@@ -77,10 +81,10 @@ public final class JournalVoters {
         this.cluster = Cluster.get(context.getSystem());
     }
 
-    /** @param registered the node ids registered with the controller; empty if unknown */
+    /** @param registered the nodes registered with the controller; empty if unknown */
     public static Behavior<?> create(
             Votes votes,
-            Supplier<Set<Integer>> registered,
+            Supplier<Map<Integer, NodeImage>> registered,
             ForgottenVotes forgotten,
             ClusterEvents events,
             Duration checkInterval) {
@@ -111,9 +115,25 @@ public final class JournalVoters {
         // a member has rejoined with the right folder, or will ask again once its previous process is removed
         members.forEach(forgotten::remove);
         VoterPlan.givenUp(votes.voters(), members(JournalVoters::isLeaving))
-                .or(() -> VoterPlan.next(votes.voters(), candidates, members, registered.get(), forgotten.nodes()))
-                .ifPresent(this::change);
+                .or(() -> VoterPlan.next(
+                        votes.voters(), candidates, members, registered.get().keySet(), forgotten.nodes()))
+                .ifPresentOrElse(this::change, this::checkRacks);
         return Behaviors.same();
+    }
+
+    /** The roles decide which nodes vote, so only an operator can spread the voters. */
+    private void checkRacks() {
+        Map<Integer, String> racks = new HashMap<>();
+        for (NodeImage node : registered.get().values()) if (node.rack() != null) racks.put(node.id(), node.rack());
+        Optional<String> rack = VoterPlan.indispensableRack(votes.voters(), racks);
+        if (rack.isPresent() && !rack.equals(indispensableRack))
+            events.tell(
+                    "voters-not-spread",
+                    "rack " + rack.get()
+                            + " has half of the journal's voters or more, so its loss would stop the cluster: "
+                            + "give the role controller to equally many nodes in each rack",
+                    Map.of("rack", rack.get()));
+        indispensableRack = rack;
     }
 
     private void change(Change change) {

@@ -1,5 +1,6 @@
 package akkord.sharding.membership;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,6 +28,23 @@ final class VoterPlan {
         return voters.size() != 2
                 ? Optional.empty()
                 : voters.stream().filter(leaving::contains).sorted().findFirst().map(node -> new Change(node, false));
+    }
+
+    /**
+     * The rack without which the voters have no majority, in a cluster that has enough racks to avoid that.
+     *
+     * @param racks of all registered nodes that have one, by node id
+     */
+    static Optional<String> indispensableRack(Set<Integer> voters, Map<Integer, String> racks) {
+        Set<String> all = new TreeSet<>(racks.values());
+        if (all.size() < 3 || !racks.keySet().containsAll(voters)) return Optional.empty();
+        return all.stream()
+                .filter(rack -> 2
+                                * voters.stream()
+                                        .filter(voter -> rack.equals(racks.get(voter)))
+                                        .count()
+                        >= voters.size())
+                .findFirst();
     }
 
     /**

@@ -132,7 +132,7 @@ final class MembershipPlane {
             system.systemActorOf(
                     JournalVoters.create(
                             JournalPlane.votes(system),
-                            this::registered,
+                            () -> cache.image().nodes(),
                             forgotten,
                             events,
                             settings.joining().voterCheckInterval()),

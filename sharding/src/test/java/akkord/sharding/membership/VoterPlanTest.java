@@ -3,6 +3,7 @@ package akkord.sharding.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.sharding.membership.VoterPlan.Change;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -59,5 +60,15 @@ class VoterPlanTest {
                 .as("its former process is still a member")
                 .isEmpty();
         assertThat(VoterPlan.next(Set.of(1, 2), all, all, all, Set.of())).contains(new Change(3, true));
+    }
+
+    @Test
+    void aRackWithHalfOfTheVotersIsNamedIfThereAreThreeRacks() {
+        Map<Integer, String> racks = Map.of(1, "a", 2, "a", 3, "b", 4, "c", 5, "b");
+        assertThat(VoterPlan.indispensableRack(Set.of(1, 2, 3, 4), racks)).contains("a");
+        assertThat(VoterPlan.indispensableRack(Set.of(1, 3, 4), racks)).isEmpty();
+        assertThat(VoterPlan.indispensableRack(Set.of(1, 2, 3, 4, 5), racks)).isEmpty();
+        assertThat(VoterPlan.indispensableRack(Set.of(1, 2, 3), Map.of(1, "a", 2, "a", 3, "b")))
+                .isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import akkord.actors.partition.core.ReplicaState;
 import akkord.protocol.partition.PartitionCommand.AwaitCommitted;
 import akkord.protocol.partition.PartitionCommand.AwaitLogEnd;
 import akkord.protocol.partition.PartitionCommand.AwaitRecords;
+import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.PendingFetch;
 
 /**
@@ -28,13 +29,18 @@ public final class WaitingReaders {
 
     /** Credits the fetch with the bytes committed since it read the view, then lets it wait for more. */
     public void await(AwaitRecords await, ReplicaState state) {
-        boolean sameEpoch = state.leads() && state.leaderEpoch() == await.leaderEpoch();
+        boolean sameEpoch = serves(state, await.leaderEpoch());
         await(consumers, await.fetch(), sameEpoch, await.seenHighWatermark(), state.highWatermark());
     }
 
     public void awaitCommitted(AwaitCommitted await, ReplicaState state) {
-        boolean sameEpoch = state.leads() && state.leaderEpoch() == await.leaderEpoch();
+        boolean sameEpoch = serves(state, await.leaderEpoch());
         await(committed, await.fetch(), sameEpoch, await.seenLastStableOffset(), lastStableOffset);
+    }
+
+    /** A follower serves the consumers of its rack. */
+    private static boolean serves(ReplicaState state, int leaderEpoch) {
+        return state.role() != PartitionView.Role.OFFLINE && state.leaderEpoch() == leaderEpoch;
     }
 
     private void await(FetchWaiters those, PendingFetch fetch, boolean sameEpoch, long seen, long present) {
@@ -62,7 +68,7 @@ public final class WaitingReaders {
     }
 
     public void highWatermarkMoved(long from, long to) {
-        consumers.offer(readable.between(from, to));
+        if (consumers.size() > 0) consumers.offer(readable.between(from, to));
     }
 
     /** Every transaction below {@code offset} has ended by now. */

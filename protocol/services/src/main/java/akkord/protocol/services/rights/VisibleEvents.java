@@ -29,6 +29,7 @@ final class VisibleEvents {
             "node-cut-off",
             "voter-added",
             "voter-removed",
+            "voters-not-spread",
             "topic-created",
             "topic-deleted",
             "partitions-added");

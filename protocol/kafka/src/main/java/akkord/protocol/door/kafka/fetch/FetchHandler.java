@@ -4,6 +4,7 @@ import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.CurrentLeaders;
 import akkord.protocol.door.kafka.handler.Leaders;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -37,8 +38,11 @@ final class FetchHandler implements RequestHandler<FetchRequestData> {
             return;
         }
         FetchTerms terms = FetchTerms.of(request, context.settings().fetchBytesMax());
-        FetchRound round = new FetchRound(leaders, terms, call::mayUse).run(plan.targets());
+        NearReplicas near =
+                request.rackId().isEmpty() ? null : new NearReplicas(context, request.rackId(), call.listener());
+        Supplier<FetchRound> rounds = () -> new FetchRound(leaders, near, terms, call::mayUse).run(plan.targets());
+        FetchRound round = rounds.get();
         if (round.isEnough() || terms.waitMillisMax() == 0 || plan.targets().isEmpty()) answer.send(round);
-        else WaitingFetch.begin(call, answer, leaders, terms, plan.targets(), round);
+        else WaitingFetch.begin(call, answer, terms, rounds, round);
     }
 }

@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
 /** Reads all partitions of a fetch once, without waiting. The caller that takes the reads owns the open slices. */
 public final class FetchRound {
@@ -24,6 +25,7 @@ public final class FetchRound {
     private static final long UNKNOWN = -1;
 
     private final Leaders leaders;
+    private final @Nullable NearReplicas near;
     private final FetchTerms terms;
     private final Predicate<String> readable;
     private final List<Read> reads = new ArrayList<>();
@@ -37,7 +39,9 @@ public final class FetchRound {
     /** One partition's part of the answer, and what it was read from. */
     record Read(FetchTarget target, PartitionData data, Leaders.Found found) {}
 
-    FetchRound(Leaders leaders, FetchTerms terms, Predicate<String> readable) {
+    /** @param near null for a consumer without a rack */
+    FetchRound(Leaders leaders, @Nullable NearReplicas near, FetchTerms terms, Predicate<String> readable) {
+        this.near = near;
         this.readable = readable;
         this.leaders = leaders;
         this.terms = terms;
@@ -94,7 +98,13 @@ public final class FetchRound {
     }
 
     private Leaders.Found find(FetchTarget target) {
-        return leaders.find(target.key(), target.wanted().currentLeaderEpoch(), readable);
+        int epoch = target.wanted().currentLeaderEpoch();
+        Leaders.Found found = leaders.find(target.key(), epoch, readable);
+        if (near == null
+                || !(found instanceof Leaders.Found.Refused refused)
+                || refused.why() != Errors.NOT_LEADER_OR_FOLLOWER) return found;
+        Leaders.Found follower = near.follower(target.key(), epoch);
+        return follower == null ? found : follower;
     }
 
     private void read(Leaders.Found.Leader leader, FetchPartition wanted, PartitionData data) {
@@ -104,7 +114,7 @@ public final class FetchRound {
                 .setLogStartOffset(view.logStartOffset())
                 .setAbortedTransactions(terms.isCommitted() ? new ArrayList<>(0) : null)
                 .setRecords(MemoryRecords.EMPTY);
-        if (diverges(leader, wanted, data)) return;
+        if (diverges(leader, wanted, data) || redirects(leader, wanted, data)) return;
         int atMost = terms.roomFor(wanted, bytes);
         LogAnswer<LogSlice> answer = leader.ask(() -> slice(leader, wanted.fetchOffset(), atMost, data));
         if (answer instanceof LogAnswer.Given<LogSlice> given) take(given.value(), data);
@@ -133,6 +143,15 @@ public final class FetchRound {
             slice.close();
             throw fault;
         }
+    }
+
+    /** Whether the consumer is sent to a follower in its rack, instead of getting records. */
+    private boolean redirects(Leaders.Found.Leader leader, FetchPartition wanted, PartitionData data) {
+        int follower = near == null ? NearReplicas.NONE : near.preferred(leader, wanted.fetchOffset());
+        if (follower == NearReplicas.NONE) return false;
+        failed = true;
+        data.setPreferredReadReplica(follower);
+        return true;
     }
 
     private void awaitRemote(CompletionStage<?> ready) {

@@ -20,6 +20,7 @@ public final class SentOffsets {
                 || withRecords
                 || data.highWatermark() != highWatermark
                 || data.logStartOffset() != logStart
+                || data.preferredReadReplica() >= 0
                 || data.divergingEpoch().epoch() >= 0;
         highWatermark = failed ? NEVER : data.highWatermark();
         logStart = failed ? NEVER : data.logStartOffset();

@@ -3,8 +3,8 @@ package akkord.protocol.door.kafka.fetch;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.partition.FetchWait;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -17,29 +17,21 @@ final class WaitingFetch {
 
     private final Call call;
     private final FetchAnswer answer;
-    private final Leaders leaders;
     private final FetchTerms terms;
-    private final List<FetchTarget> targets;
+    private final Supplier<FetchRound> rounds;
     private final FetchWait wait;
 
-    private WaitingFetch(Call call, FetchAnswer answer, Leaders leaders, FetchTerms terms, List<FetchTarget> targets) {
+    private WaitingFetch(Call call, FetchAnswer answer, FetchTerms terms, Supplier<FetchRound> rounds) {
         this.call = call;
         this.answer = answer;
-        this.leaders = leaders;
         this.terms = terms;
-        this.targets = targets;
+        this.rounds = rounds;
         this.wait = new FetchWait(call::execute, call::after, TimeUnit.MILLISECONDS.toNanos(terms.waitMillisMax()));
     }
 
     /** Takes ownership of {@code first}, the round that found too few bytes. Event loop only. */
-    static void begin(
-            Call call,
-            FetchAnswer answer,
-            Leaders leaders,
-            FetchTerms terms,
-            List<FetchTarget> targets,
-            FetchRound first) {
-        WaitingFetch fetch = new WaitingFetch(call, answer, leaders, terms, targets);
+    static void begin(Call call, FetchAnswer answer, FetchTerms terms, Supplier<FetchRound> rounds, FetchRound first) {
+        WaitingFetch fetch = new WaitingFetch(call, answer, terms, rounds);
         fetch.await(first);
         call.releaseBytes();
         call.onHurry(fetch.wait::end);
@@ -60,7 +52,7 @@ final class WaitingFetch {
     private void readAgain() {
         if (call.isAbandoned()) return;
         try {
-            FetchRound round = new FetchRound(leaders, terms, call::mayUse).run(targets);
+            FetchRound round = rounds.get();
             if (round.isEnough() || wait.isOver()) answer.send(round);
             else await(round);
         } catch (RuntimeException fault) {

@@ -51,7 +51,8 @@ final class ReplicaFetch {
     private void run(ReplicaFetchRound round) {
         round.run();
         long leftNanos = deadlineNanos - System.nanoTime();
-        if (hurried || round.bytes() >= terms.bytesMin() || round.isUrgent() || leftNanos <= 0) {
+        boolean isUrgent = round.isUrgent() || round.promptsHighWatermarks() && round.hasNewHighWatermark();
+        if (hurried || round.bytes() >= terms.bytesMin() || isUrgent || leftNanos <= 0) {
             answer(round);
             return;
         }
@@ -59,6 +60,7 @@ final class ReplicaFetch {
         PendingFetch pending = new PendingFetch(1, this::ready);
         await(pending, Math.min(leftNanos, round.throttledNanos()));
         round.awaitMoreThan(pending);
+        if (round.promptsHighWatermarks()) round.awaitHighWatermarks(pending);
     }
 
     private void await(PendingFetch pending, long leftNanos) {
@@ -106,7 +108,8 @@ final class ReplicaFetch {
     }
 
     private void answer(ReplicaFetchRound round) {
-        if (session.isTimeToSendHighWatermarks(System.nanoTime())) round.addHighWatermarks();
+        if (round.promptsHighWatermarks() || session.isTimeToSendHighWatermarks(System.nanoTime()))
+            round.addHighWatermarks();
         FetchResponseData response = new FetchResponseData().setSessionId(session.id());
         for (ReplicaFetchRound.Read read : round.reads())
             if (read.target().isNews(read.data()))

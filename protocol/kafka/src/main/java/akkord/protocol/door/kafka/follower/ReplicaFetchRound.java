@@ -122,6 +122,30 @@ final class ReplicaFetchRound {
         }
     }
 
+    /** Whether consumers read from followers, which must then learn each high watermark at once. */
+    boolean promptsHighWatermarks() {
+        return context.settings().selectsReplicasByRack();
+    }
+
+    /** Whether a partition's high watermark has moved since it was sent to the follower. */
+    boolean hasNewHighWatermark() {
+        for (ReplicaTarget target : session.uncommitted())
+            if (find(target) instanceof Leaders.Found.Leader leader
+                    && target.lacksHighWatermark(leader.view().highWatermark())) return true;
+        return false;
+    }
+
+    /** Completes {@code fetch} when the high watermark of a partition with uncommitted records differs from the one sent. */
+    void awaitHighWatermarks(PendingFetch fetch) {
+        // A completed fetch responds on this thread, and changes the set.
+        for (ReplicaTarget target : List.copyOf(session.uncommitted())) {
+            if (fetch.isDone()) return;
+            if (!(find(target) instanceof Leaders.Found.Leader leader)) continue;
+            if (target.lacksHighWatermark(leader.view().highWatermark())) fetch.complete();
+            else fetch.awaitRecords(leader.partition(), leader.view());
+        }
+    }
+
     /** Adds the current high watermark of partitions in which the follower has uncommitted records. */
     void addHighWatermarks() {
         Set<ReplicaTarget> readNow = new HashSet<>();

@@ -24,7 +24,11 @@ public final class Leaders {
     /** The result of looking up a partition's leader on this node. */
     public sealed interface Found {
 
-        /** @param view the partition's view at the time of the lookup */
+        /**
+         * The leader or, only for a consumer's fetch by rack, an in-sync follower. A follower is never confirmed.
+         *
+         * @param view the partition's view at the time of the lookup
+         */
         record Leader(LocalPartition partition, PartitionView view, LogReader log) implements Found {
 
             /** Reads its log. */
@@ -39,7 +43,8 @@ public final class Leaders {
 
             /** See {@link akkord.protocol.partition.LeaderLease#confirms}. */
             public boolean isConfirmed() {
-                return partition.lease().confirms(view);
+                return view.role() == PartitionView.Role.LEADER
+                        && partition.lease().confirms(view);
             }
         }
 
