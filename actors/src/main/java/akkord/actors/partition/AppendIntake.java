@@ -36,6 +36,7 @@ final class AppendIntake {
     private static final Logger LOG = LoggerFactory.getLogger(AppendIntake.class);
 
     private final Replica replica;
+    private final ReplicaLog log;
     private final UnwrittenAppends unwritten;
     private final AppendWriter writer;
     private final PartitionTransactions transactions;
@@ -44,6 +45,7 @@ final class AppendIntake {
 
     AppendIntake(Replica replica, MissingSpace space, ReplicaLog log, TopicSettings settings) {
         this.replica = replica;
+        this.log = log;
         this.unwritten = replica.unwritten;
         this.writer = new AppendWriter(replica, space, log);
         this.transactions = new PartitionTransactions(replica, log);
@@ -63,6 +65,11 @@ final class AppendIntake {
     /** Writes or refuses every queued append. */
     void write() throws DamagedLogException {
         if (!unwritten.ready.isEmpty()) writer.write(unwritten.ready.take(), admission);
+    }
+
+    /** A writer for one command with copied batches. The caller writes the queued appends first. */
+    CopyWriter copyWriter(TopicSettings settings) {
+        return new CopyWriter(replica, log, writer, settings.segmentBytes());
     }
 
     void take(Append append) throws DamagedLogException {

@@ -8,7 +8,10 @@ import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.LogTurn;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.PartitionCommand.AbortCopiedTransactions;
 import akkord.protocol.partition.PartitionCommand.Append;
+import akkord.protocol.partition.PartitionCommand.AppendCopied;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.AwaitCommitted;
 import akkord.protocol.partition.PartitionCommand.AwaitLogEnd;
@@ -76,6 +79,8 @@ abstract class Phase extends AbstractBehavior<PartitionMessage> {
                 .onMessage(Assign.class, this::onAssign)
                 .onMessage(DeleteRecords.class, this::onDeleteRecords)
                 .onMessage(EndTransaction.class, this::onEndTransaction)
+                .onMessage(AppendCopied.class, this::onAppendCopied)
+                .onMessage(AbortCopiedTransactions.class, this::onAbortCopied)
                 .onMessage(DescribeProducers.class, this::onDescribeProducers)
                 .onMessage(MoveLog.class, this::onMoveLog)
                 .onMessage(OwnMessage.LogCopied.class, this::onLogCopied)
@@ -188,6 +193,17 @@ abstract class Phase extends AbstractBehavior<PartitionMessage> {
 
     Behavior<PartitionMessage> onEndTransaction(EndTransaction end) {
         Replies.send(end.replyTo(), new TransactionEnded(refusal()));
+        return this;
+    }
+
+    Behavior<PartitionMessage> onAppendCopied(AppendCopied copy) {
+        copy.batches().release().run();
+        Replies.send(copy.replyTo(), new AppendResult.NotAppended(refusal()));
+        return this;
+    }
+
+    Behavior<PartitionMessage> onAbortCopied(AbortCopiedTransactions abort) {
+        Replies.send(abort.replyTo(), new AppendResult.NotAppended(refusal()));
         return this;
     }
 

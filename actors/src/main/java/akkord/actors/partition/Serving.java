@@ -13,7 +13,9 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.partition.PartitionCommand.AbortCopiedTransactions;
 import akkord.protocol.partition.PartitionCommand.Append;
+import akkord.protocol.partition.PartitionCommand.AppendCopied;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.Close;
 import akkord.protocol.partition.PartitionCommand.DeleteRecords;
@@ -95,6 +97,31 @@ final class Serving extends Phase {
         try {
             appends.endTransaction(end);
             return this;
+        } catch (DamagedLogException damaged) {
+            return Offline.damaged(lifecycle, damaged);
+        }
+    }
+
+    /** Writes the queued appends first, since the command names the log end offset. */
+    @Override
+    Behavior<PartitionMessage> onAppendCopied(AppendCopied copy) {
+        Behavior<PartitionMessage> next = write();
+        try {
+            if (next != this || tiers.refusalOfWrite() != null) super.onAppendCopied(copy);
+            else appends.copyWriter(settings).append(copy);
+            return next;
+        } catch (DamagedLogException damaged) {
+            return Offline.damaged(lifecycle, damaged);
+        }
+    }
+
+    @Override
+    Behavior<PartitionMessage> onAbortCopied(AbortCopiedTransactions abort) {
+        Behavior<PartitionMessage> next = write();
+        try {
+            if (next != this || tiers.refusalOfWrite() != null) super.onAbortCopied(abort);
+            else appends.copyWriter(settings).abort(abort);
+            return next;
         } catch (DamagedLogException damaged) {
             return Offline.damaged(lifecycle, damaged);
         }

@@ -11,7 +11,10 @@ import akka.actor.typed.javadsl.Receive;
 import akkord.actors.partition.append.PendingAppend;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.PartitionCommand.AbortCopiedTransactions;
 import akkord.protocol.partition.PartitionCommand.Append;
+import akkord.protocol.partition.PartitionCommand.AppendCopied;
 import akkord.protocol.partition.PartitionCommand.AwaitCommitted;
 import akkord.protocol.partition.PartitionCommand.AwaitLogEnd;
 import akkord.protocol.partition.PartitionCommand.AwaitRecords;
@@ -70,10 +73,18 @@ final class StrayCommands extends AbstractBehavior<DeadLetter> {
         else if (command instanceof DeleteRecords delete)
             Replies.send(delete.replyTo(), new DeleteRecordsResult(-1, GONE));
         else if (command instanceof EndTransaction end) Replies.send(end.replyTo(), new TransactionEnded(GONE));
+        else if (command instanceof AppendCopied copy) refuse(copy);
+        else if (command instanceof AbortCopiedTransactions abort)
+            Replies.send(abort.replyTo(), new AppendResult.NotAppended(GONE));
         else if (command instanceof DescribeProducers describe)
             Replies.send(describe.replyTo(), new ProducersResult(List.of(), GONE));
         // A request to delete the files gets no response, because they were not deleted.
         else if (command instanceof Close close && !close.deleteFiles()) Replies.send(close.replyTo(), Closed.CLOSED);
+    }
+
+    private static void refuse(AppendCopied copy) {
+        copy.batches().release().run();
+        Replies.send(copy.replyTo(), new AppendResult.NotAppended(GONE));
     }
 
     private static void refuse(PendingAppend append) {

@@ -71,6 +71,51 @@ public sealed interface PartitionCommand extends PartitionMessage {
     }
 
     /**
+     * Appends batches of another cluster or of a backup at their own offsets. Only the leader takes it. It is answered like an append
+     * with {@link Acks#ALL}, when the whole log is committed; the result's base offset is where the first batch or gap began. The
+     * caller checks {@link akkord.protocol.metadata.Feature#COPIED_BATCHES}.
+     *
+     * <ul>
+     *   <li>Offsets, timestamps, compression, producer epochs and sequences are kept. Only lengths, checksums and the order of offsets
+     *       are checked: not sequences, keys, schemas or {@code max.message.bytes}.
+     *   <li>Every batch gets this leader's epoch, and is changed as {@link akkord.protocol.batch.CopiedBatches#adopt} says, so that
+     *       its producer id collides with none of this cluster.
+     *   <li>A transactional batch opens a transaction without any coordinator. It stays open, and holds back the last stable offset,
+     *       until its marker is copied or {@link AbortCopiedTransactions} is sent. Markers may be Kafka's or Akkord's.
+     *   <li>A gap before a batch, of at most 2^40 offsets, is filled with empty batches.
+     * </ul>
+     *
+     * <p>The next command may be sent before this one is answered. After any refusal, continue from the leader's log end offset: some
+     * of the batches may be in the log after a timeout, a change of leader or a failed write. Errors: NOT_LEADER_OR_FOLLOWER,
+     * FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT,
+     * KAFKA_STORAGE_ERROR; OFFSET_OUT_OF_RANGE for a wrong {@code logEndOffset}; CORRUPT_MESSAGE for invalid batches or offsets.
+     *
+     * @param batches whole batches with rising offsets, none below {@code logEndOffset}; may be empty. Changed in place
+     * @param leaderEpoch the leader epoch in which the caller read {@code logEndOffset}
+     * @param logEndOffset where the log must end before this append
+     * @param startOffset the log start offset of the original. An empty log that is not tiered moves up to it, or to the first batch if
+     *     that begins lower. Any other log ignores it: use {@link DeleteRecords}
+     * @param endOffset the log ends at least here afterwards, for an original that ends with a gap; 0 otherwise
+     * @param deadlineMillis by {@link akkord.protocol.time.SteadyTime}
+     */
+    record AppendCopied(
+            BatchBytes batches,
+            int leaderEpoch,
+            long logEndOffset,
+            long startOffset,
+            long endOffset,
+            long deadlineMillis,
+            Reply<AppendResult> replyTo)
+            implements PartitionCommand {}
+
+    /**
+     * Appends an abort marker for every open transaction that {@link AppendCopied} began. Answered like that command, also if none is
+     * open; the result's base offset is the log end before the markers.
+     */
+    record AbortCopiedTransactions(int leaderEpoch, long deadlineMillis, Reply<AppendResult> replyTo)
+            implements PartitionCommand {}
+
+    /**
      * Notifies {@code fetch} when the high watermark has passed {@code seenHighWatermark}; at once if it already has,
      * or if the replica no longer leads in {@code leaderEpoch}.
      */
