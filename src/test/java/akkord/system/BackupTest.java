@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -31,6 +32,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,12 +77,12 @@ class BackupTest {
         node.run("backup", folder.toString()).succeeded();
         try (RunningNode other = RunningNode.start(data.resolve("other"));
                 ClusterContents restored = new ClusterContents(other.kafkaServer())) {
-            assertThat(other.run("restore", folder.toString()).succeeded().err())
-                    .contains("trimmed", "new offsets");
+            other.run("restore", folder.toString()).succeeded();
 
             for (String topic : Stream.concat(SampleData.CODECS.stream(), Stream.of("stamped", "trimmed", "dlq.jobs"))
                     .toList()) {
                 assertThat(restored.lines(topic)).isNotEmpty().isEqualTo(cluster.lines(topic));
+                assertThat(offsets(other, topic)).isEqualTo(offsets(node, topic));
                 assertThat(restored.config(ConfigResource.Type.TOPIC, topic))
                         .isEqualTo(cluster.config(ConfigResource.Type.TOPIC, topic));
             }
@@ -88,7 +90,7 @@ class BackupTest {
             assertThat(restored.config(ConfigResource.Type.GROUP, "workers"))
                     .isEqualTo(cluster.config(ConfigResource.Type.GROUP, "workers"));
             assertThat(restored.committed("classic"))
-                    .containsEntry(new TopicPartition("trimmed", 0), new OffsetAndMetadata(3, "note 25"));
+                    .containsEntry(new TopicPartition("trimmed", 0), new OffsetAndMetadata(4, "note 25"));
             try (KafkaConsumer<String, String> member =
                     restored.consumer("group.id", "consumer", "group.protocol", "consumer")) {
                 member.subscribe(List.of("trimmed"));
@@ -109,6 +111,86 @@ class BackupTest {
             assertThat(other.run("restore", folder.toString()).succeeded().err())
                     .contains("keeps its settings", "log.retention.ms");
         }
+    }
+
+    /** Each committed record's offset and value. */
+    private static List<String> offsets(RunningNode at, String topic) throws Exception {
+        try (ClusterContents contents = new ClusterContents(at.kafkaServer())) {
+            return contents.records(topic).stream()
+                    .map(record -> record.offset() + " " + record.value())
+                    .toList();
+        }
+    }
+
+    @Test
+    void anIncrementalBackupReadsOnlyNewRecordsAndOutlivesItsBase() throws Exception {
+        cluster.create("growing", 1, Map.of());
+        Path monday = folder.resolve("monday");
+        Path tuesday = folder.resolve("tuesday");
+        Path wednesday = folder.resolve("wednesday");
+        try (KafkaProducer<String, String> producer = cluster.producer("transactional.id", "overnight")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("growing", "open at the first backup"))
+                    .get();
+            node.run("backup", monday.toString(), "--topic=growing").succeeded();
+            producer.commitTransaction();
+        }
+        node.run("tuesday".getBytes(UTF_8), "produce", "growing").succeeded();
+        AtomicLong read = new AtomicLong();
+        try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE)) {
+            new Backup(new BackupFolder(tuesday), new BackupFolder(monday), new BackupListener() {
+                        @Override
+                        public void copied(long records, long bytes) {
+                            read.addAndGet(records);
+                        }
+
+                        @Override
+                        public void remark(String sentence) {}
+                    })
+                    .take(client, client::at, Set.of("growing"));
+        }
+        assertThat(read).hasValue(1);
+        node.run("wednesday".getBytes(UTF_8), "produce", "growing").succeeded();
+        node.run("backup", wednesday.toString(), "--topic=growing", "--since", tuesday.toString())
+                .succeeded();
+        List<String> expected = offsets(node, "growing");
+        for (Path base : List.of(monday, tuesday)) FileUtils.deleteFully(base);
+
+        node.run("topic", "delete", "growing").succeeded();
+        node.run("restore", wednesday.toString()).succeeded();
+
+        assertThat(offsets(node, "growing")).hasSize(3).isEqualTo(expected);
+    }
+
+    /** The backup has the records a to e of the topic old, of which the first two were deleted, and a group at d. */
+    @Test
+    void aBackupOfTheLastReleaseIsRestoredAtItsOffsets() throws Exception {
+        node.run(
+                        "restore",
+                        Akkord.home()
+                                .resolve("src/test/resources/released/backup-0.2.0")
+                                .toString())
+                .succeeded();
+        assertThat(offsets(node, "old")).containsExactly("2 c", "3 d", "4 e");
+        assertThat(cluster.committed("old-readers")
+                        .get(new TopicPartition("old", 0))
+                        .offset())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aRecordLargerThanAGrpcMessageIsRestored() throws Exception {
+        cluster.create("huge", 1, Map.of("max.message.bytes", "20000000"));
+        try (KafkaProducer<String, String> producer = cluster.producer("max.request.size", "20000000")) {
+            for (String value : List.of("before", "x".repeat(9 << 20), "after"))
+                producer.send(new ProducerRecord<>("huge", value)).get();
+        }
+        node.run("backup", folder.toString(), "--topic=huge").succeeded();
+        node.run("topic", "delete", "huge").succeeded();
+        node.run("restore", folder.toString()).succeeded();
+        assertThat(cluster.values("huge")).map(String::length).containsExactly(6, 9 << 20, 5);
+        node.run("topic", "delete", "huge").succeeded();
     }
 
     @Test
@@ -142,8 +224,8 @@ class BackupTest {
             assertThat(values)
                     .endsWith(
                             IntStream.range(0, 20).mapToObj(key -> "cut " + key).toArray(String[]::new));
-            assertThat(values.get((int) cluster.committed("shop").get(partition).offset()))
-                    .isEqualTo("cut 5");
+            assertThat(cluster.committed("shop").get(partition).offset()).isEqualTo(25);
+            assertThat(offsets(node, "prices")).contains("25 cut 5");
         }
     }
 

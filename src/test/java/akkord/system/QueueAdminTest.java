@@ -189,6 +189,45 @@ class QueueAdminTest {
         }
     }
 
+    /** It runs first, since it backs up and restores the whole cluster. */
+    @Test
+    @Order(-1)
+    void aRestoreAtOneNodeFillsThePartitionsOfBothAndAddsUsersOnlyOnRequest(@TempDir Path backup) {
+        first.run("topic", "create", "spread", "--partitions=4", "--replication-factor=1")
+                .succeeded();
+        for (int partition = 0; partition < 4; partition++)
+            first.runWith("one\ntwo\n", "produce", "spread", "--partition=" + partition)
+                    .succeeded();
+        first.runWith("a-password\n", "user", "add", "saved-user").succeeded();
+        first.run("acl", "allow", "saved-user", "read", "--topic=spread").succeeded();
+        first.run("quota", "set", "--for-user=saved-user", "producer_byte_rate=123456")
+                .succeeded();
+        first.run("backup", backup.toString()).succeeded();
+        first.run("topic", "delete", "spread").succeeded();
+        first.run("user", "remove", "saved-user").succeeded();
+        first.run("acl", "remove", "saved-user", "read", "--topic=spread").succeeded();
+        first.run("quota", "remove", "--for-user=saved-user", "producer_byte_rate")
+                .succeeded();
+
+        assertThat(first.run("restore", backup.toString()).succeeded().err())
+                .contains("1 user, 1 ACL and 1 quota", "--security");
+        assertThat(first.run("user", "list").out()).doesNotContain("saved-user");
+        first.run("topic", "delete", "spread").succeeded();
+        first.run("restore", backup.toString(), "--security").succeeded();
+
+        for (String what : List.of("user", "acl", "quota"))
+            assertThat(first.run(what, "list").out()).contains("saved-user");
+        Path again = backup.resolve("again");
+        first.run("backup", again.toString()).succeeded();
+        assertThat(again.resolve("records/security")).hasSameBinaryContentAs(backup.resolve("records/security"));
+        assertThat(first.run("consume", "spread", "--from-beginning", "--max=8")
+                        .succeeded()
+                        .out()
+                        .lines())
+                .hasSize(8);
+        first.run("acl", "remove", "saved-user", "read", "--topic=spread").succeeded();
+    }
+
     @Test
     void aRoutingRuleAppliesAtEveryNodeAndChangesWhileItRuns() throws Exception {
         first.run(

@@ -8,7 +8,6 @@ import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Takes one backup: finds a consistent cut, copies the records up to it, and writes the manifest. */
 public final class Backup {
@@ -26,9 +26,16 @@ public final class Backup {
     private static final int PARTITIONS_AT_A_TIME = 4;
 
     private final BackupFolder folder;
+    private final @Nullable BackupFolder since;
     private final BackupListener listener;
 
     public Backup(BackupFolder folder, BackupListener listener) {
+        this(folder, null, listener);
+    }
+
+    /** @param since an earlier backup, whose records are not read from the cluster again; null for a full backup */
+    public Backup(BackupFolder folder, @Nullable BackupFolder since, BackupListener listener) {
+        this.since = since;
         this.folder = folder;
         this.listener = listener;
     }
@@ -41,6 +48,7 @@ public final class Backup {
     public BackupContents take(AkkordClient node, Function<ServerAddress, AkkordClient> connect, Set<String> topics)
             throws IOException, InterruptedException {
         folder.checkUnused();
+        EarlierBackup earlier = since == null ? null : new EarlierBackup(since);
         try (NodeClients cluster = new NodeClients(node, connect);
                 NodeHolds holds = new NodeHolds()) {
             // fail fast on a wrong address, before any retries
@@ -48,7 +56,8 @@ public final class Backup {
             BackupContents cut = new ConsistentCut(cluster, holds).take(topics);
             holds.keepHoldingCompaction();
             folder.create();
-            PartitionCopy copy = new PartitionCopy(new LeaderReads(cluster, holds.backupId()), folder, listener);
+            PartitionCopy copy =
+                    new PartitionCopy(new LeaderReads(cluster, holds.backupId()), folder, earlier, listener);
             List<BackupTopic> copied = copyAll(
                     copy,
                     cut.getTopicsList().stream()
@@ -62,6 +71,7 @@ public final class Backup {
                             .toList()));
             BackupContents.Builder whole = TopicSelection.withTopics(cut, copied).toBuilder();
             SchemaBackup.take(cluster, folder.schemas()).ifPresent(whole::setSchemas);
+            if (topics.isEmpty()) SecurityBackup.take(cluster, folder, listener).ifPresent(whole::setSecurity);
             BackupContents contents = whole.build();
             folder.finish(contents);
             return contents;
@@ -109,6 +119,6 @@ public final class Backup {
 
     private void leaveOut(BackupTopic topic) throws IOException {
         listener.remark("the topic " + topic.getName() + " was deleted meanwhile, and is left out");
-        for (BackupPartition partition : topic.getPartitionsList()) Files.deleteIfExists(folder.file(topic, partition));
+        folder.deleteFiles(topic);
     }
 }

@@ -5,24 +5,28 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupPiece;
 import akkord.protocol.grpc.v1.BackupTopic;
 import com.google.protobuf.TextFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * A backup's files. {@code records/} holds each partition's batches as they were in its log, and the schemas. {@code manifest} describes
+ * A backup's files. {@code records/} holds each partition's batches as they were in its log, the schemas and the users. {@code manifest} describes
  * the backup and is written last, so a backup without it is unfinished.
  */
 public final class BackupFolder {
@@ -30,8 +34,8 @@ public final class BackupFolder {
     private static final String MANIFEST = "manifest";
     private static final String RECORDS = "records";
     private static final String FORMAT = "# Akkord backup, format 1\n";
-    /** Versions that know no schemas refuse this format, instead of restoring records without their schemas. */
-    private static final String FORMAT_WITH_SCHEMAS = "# Akkord backup, format 2\n";
+    /** With schemas, users or shared files. Older versions refuse this format, instead of restoring only a part. */
+    private static final String EXTENDED_FORMAT = "# Akkord backup, format 2\n";
 
     private static final String CHECKSUM = "# crc32c ";
 
@@ -68,6 +72,38 @@ public final class BackupFolder {
         return path.resolve(RECORDS).resolve(TopicId.parse(topic.getId()) + "-" + partition.getPartition() + ".log");
     }
 
+    /** A file that an incremental backup shares with an earlier one. */
+    Path file(BackupTopic topic, BackupPartition partition, BackupPiece piece) {
+        return path.resolve(RECORDS)
+                .resolve(TopicId.parse(topic.getId()) + "-" + partition.getPartition() + "-" + piece.getEndOffset()
+                        + ".log");
+    }
+
+    /** All files of a partition, in the order of their offsets. */
+    List<BatchFile.Part> files(BackupTopic topic, BackupPartition partition) {
+        List<BatchFile.Part> files = new ArrayList<>();
+        for (BackupPiece piece : partition.getEarlierList())
+            files.add(new BatchFile.Part(file(topic, partition, piece), piece.getBytes(), piece.getCrc32C()));
+        if (partition.getBytes() > 0)
+            files.add(new BatchFile.Part(file(topic, partition), partition.getBytes(), partition.getCrc32C()));
+        return files;
+    }
+
+    BatchFile batches(BackupTopic topic, BackupPartition partition) {
+        return new BatchFile(files(topic, partition));
+    }
+
+    void deleteFiles(BackupTopic topic) throws IOException {
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(path.resolve(RECORDS), TopicId.parse(topic.getId()) + "-*")) {
+            for (Path file : files) Files.deleteIfExists(file);
+        }
+    }
+
+    Path security() {
+        return path.resolve(RECORDS).resolve("security");
+    }
+
     Path schemas() {
         return path.resolve(RECORDS).resolve("schemas");
     }
@@ -75,7 +111,7 @@ public final class BackupFolder {
     /** Writes the manifest durably, which completes the backup. The partition files are already synced. */
     void finish(BackupContents contents) throws IOException {
         forceNames(path.resolve(RECORDS));
-        String text = (contents.hasSchemas() ? FORMAT_WITH_SCHEMAS : FORMAT)
+        String text = (isExtended(contents) ? EXTENDED_FORMAT : FORMAT)
                 + TextFormat.printer().printToString(contents);
         Path partial = Files.writeString(path.resolve(MANIFEST + ".partial"), text + checksumLine(text));
         try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
@@ -83,6 +119,14 @@ public final class BackupFolder {
         }
         Files.move(partial, path.resolve(MANIFEST), StandardCopyOption.ATOMIC_MOVE);
         forceNames(path);
+    }
+
+    private static boolean isExtended(BackupContents contents) {
+        return contents.hasSchemas()
+                || contents.hasSecurity()
+                || contents.getTopicsList().stream()
+                        .flatMap(topic -> topic.getPartitionsList().stream())
+                        .anyMatch(partition -> partition.getEarlierCount() > 0);
     }
 
     private void forceNames(Path folder) throws IOException {
@@ -111,12 +155,14 @@ public final class BackupFolder {
         BackupContents contents = TopicSelection.of(manifest(), topics, "backup");
         for (BackupTopic topic : contents.getTopicsList())
             for (BackupPartition partition : topic.getPartitionsList())
-                if (partition.getBytes() > 0)
-                    verify(
-                            topic.getName() + "-" + partition.getPartition(),
-                            file(topic, partition),
-                            partition.getBytes(),
-                            partition.getCrc32C());
+                for (BatchFile.Part file : files(topic, partition))
+                    verify(topic.getName() + "-" + partition.getPartition(), file.path(), file.bytes(), file.crc32c());
+        if (contents.hasSecurity())
+            verify(
+                    "the users, ACLs and quotas",
+                    security(),
+                    contents.getSecurity().getBytes(),
+                    contents.getSecurity().getCrc32C());
         if (contents.hasSchemas())
             verify(
                     "the schemas",
@@ -126,7 +172,7 @@ public final class BackupFolder {
         return contents;
     }
 
-    private BackupContents manifest() throws IOException {
+    BackupContents manifest() throws IOException {
         Path file = path.resolve(MANIFEST);
         if (!Files.exists(file))
             throw new BackupException(
@@ -137,13 +183,13 @@ public final class BackupFolder {
         String text = whole.substring(0, Math.max(0, whole.lastIndexOf(CHECKSUM)));
         if (!whole.equals(text + checksumLine(text)))
             throw new BackupException("The backup is damaged: " + file + " does not have its checksum.");
-        if (!text.startsWith(FORMAT) && !text.startsWith(FORMAT_WITH_SCHEMAS))
+        if (!text.startsWith(FORMAT) && !text.startsWith(EXTENDED_FORMAT))
             throw new BackupException(
                     "The backup in " + path + " has a format that only a newer version of Akkord reads.");
         return TextFormat.parse(text, BackupContents.class);
     }
 
-    private static void verify(String what, Path file, long bytes, int crc32c) throws IOException {
+    static void verify(String what, Path file, long bytes, int crc32c) throws IOException {
         String damaged = "The backup of " + what + " is damaged: " + file;
         if (!Files.exists(file)) throw new BackupException(damaged + " is missing.");
         if (Files.size(file) != bytes)

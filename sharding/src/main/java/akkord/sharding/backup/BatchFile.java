@@ -4,32 +4,37 @@ import akkord.protocol.batch.RecordBatch;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
 
-/** Reads the file of a partition batch by batch. */
+/** Reads the files of a partition batch by batch. */
 final class BatchFile implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 256 << 10;
 
-    private final Path path;
-    private final DataInputStream in;
+    /** @param bytes the file's size according to the manifest; not 0 */
+    record Part(Path path, long bytes, int crc32c) {}
+
+    private final Iterator<Part> parts;
+    private Path path = Path.of("");
+    private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
     private long left;
 
-    /** @param bytes the file's size according to the manifest */
-    BatchFile(Path path, long bytes) throws IOException {
-        this.path = path;
-        this.left = bytes;
-        this.in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES));
+    BatchFile(List<Part> parts) {
+        this.parts = parts.iterator();
     }
 
     boolean hasNext() {
-        return left > 0;
+        return left > 0 || parts.hasNext();
     }
 
     ByteBuffer next() throws IOException {
+        if (left == 0) open(parts.next());
         byte[] prefix = new byte[RecordBatch.LENGTH_PREFIX_BYTES];
         in.readFully(prefix);
         int size = RecordBatch.sizeInBytes(ByteBuffer.wrap(prefix), 0);
@@ -39,6 +44,13 @@ final class BatchFile implements AutoCloseable {
         in.readFully(batch, prefix.length, size - prefix.length);
         left -= size;
         return ByteBuffer.wrap(batch);
+    }
+
+    private void open(Part part) throws IOException {
+        in.close();
+        path = part.path();
+        left = part.bytes();
+        in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES));
     }
 
     @Override

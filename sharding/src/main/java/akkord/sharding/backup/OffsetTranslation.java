@@ -5,12 +5,18 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** Translates group offsets for a restored partition, whose records are renumbered without gaps. */
+/** Translates group offsets for a restored partition, if its records are renumbered without gaps. */
 final class OffsetTranslation {
 
     private final NavigableSet<Long> ahead = new TreeSet<>();
     private final Map<Long, Long> passed = new HashMap<>();
     private long records;
+    private boolean isKept;
+
+    /** The partition is restored at its former offsets. */
+    void keepOffsets() {
+        isKept = true;
+    }
 
     /** Registers an offset to translate. Call it before the first {@link #next}. */
     void want(long formerOffset) {
@@ -29,7 +35,7 @@ final class OffsetTranslation {
 
     /** The new offset of the first record at or after a registered offset; the end offset if there is none. */
     long of(long formerOffset) {
-        return passed.getOrDefault(formerOffset, records);
+        return isKept ? formerOffset : passed.getOrDefault(formerOffset, records);
     }
 
     long records() {

@@ -2,13 +2,16 @@ package akkord.sharding.backup;
 
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupPiece;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.sharding.client.ServerAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /** Copies the batches of partitions into their files, up to the cut. Thread-safe. */
 final class PartitionCopy {
@@ -26,9 +29,12 @@ final class PartitionCopy {
 
     private final Source source;
     private final BackupFolder folder;
+    private final @Nullable EarlierBackup earlier;
     private final BackupListener listener;
 
-    PartitionCopy(Source source, BackupFolder folder, BackupListener listener) {
+    /** @param earlier null for a full backup */
+    PartitionCopy(Source source, BackupFolder folder, @Nullable EarlierBackup earlier, BackupListener listener) {
+        this.earlier = earlier;
         this.source = source;
         this.folder = folder;
         this.listener = listener;
@@ -38,6 +44,7 @@ final class PartitionCopy {
     BackupPartition copy(BackupTopic topic, BackupPartition cut) throws IOException, InterruptedException {
         if (cut.getStartOffset() >= cut.getEndOffset()) return cut;
         BackupPartition.Builder copied = cut.toBuilder();
+        if (earlier != null) copied.addAllEarlier(earlier.link(topic, cut, source, folder));
         try (FileChannel file =
                 FileChannel.open(folder.file(topic, cut), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             while (!fill(file, topic, copied)) file.truncate(0);
@@ -59,11 +66,17 @@ final class PartitionCopy {
             throws IOException, InterruptedException {
         CRC32C crc = new CRC32C();
         ServerAddress node = null;
-        long offset = partition.getStartOffset();
+        int pieces = partition.getEarlierCount();
+        long offset = pieces == 0
+                ? partition.getStartOffset()
+                : partition.getEarlier(pieces - 1).getEndOffset();
         while (offset < partition.getEndOffset()) {
             Batches read = source.read(topic, partition.build(), offset);
             if (read.startOffset() > offset) {
                 partition.setStartOffset(Math.min(read.startOffset(), partition.getEndOffset()));
+                for (BackupPiece piece : partition.getEarlierList())
+                    Files.delete(folder.file(topic, partition.build(), piece));
+                partition.clearEarlier();
                 return false;
             }
             // replicas compact independently: this one may have dropped the tombstone of a key copied from the other

@@ -1,27 +1,34 @@
 package akkord.sharding.backup;
 
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.BatchBuilder;
+import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.grpc.v1.RestoreBatchesRequest;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ProduceStream;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the committed records of a backup into empty partitions. It uses one produce stream, which avoids duplicates
+ * Writes the committed records of a backup into empty partitions, numbered from 0: those of queues and of MQTT's state, and all in a
+ * cluster that cannot append at given offsets. It uses one produce stream, which avoids duplicates
  * across leader changes.
  */
 final class RecordReplay implements AutoCloseable {
@@ -35,6 +42,8 @@ final class RecordReplay implements AutoCloseable {
     /** The request size limit, well below the smallest segment size. A larger record is sent alone. */
     private static final int REQUEST_BYTES = 256 << 10;
 
+    private static final int LARGE_RECORD_BYTES = 1 << 20;
+
     /** The most bytes that a record needs in a batch beyond its size in a request. */
     private static final int RECORD_OVERHEAD_BYTES = 24;
 
@@ -44,11 +53,23 @@ final class RecordReplay implements AutoCloseable {
     private final BackupFolder folder;
     private final BackupListener listener;
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
-    private final ProduceStream stream;
+    private final AkkordClient node;
+    private final @Nullable BatchUpload upload;
+    private final Map<String, TopicId> newIds;
+    private ProduceStream stream;
     private final ProduceRequest.Builder request = ProduceRequest.newBuilder();
     private long requestBytes;
 
-    RecordReplay(AkkordClient node, BackupFolder folder, BackupListener listener) {
+    /** @param upload for records that may not fit a gRPC message; null if the cluster lacks it */
+    RecordReplay(
+            AkkordClient node,
+            @Nullable BatchUpload upload,
+            Map<String, TopicId> newIds,
+            BackupFolder folder,
+            BackupListener listener) {
+        this.node = node;
+        this.upload = upload;
+        this.newIds = newIds;
         this.folder = folder;
         this.listener = listener;
         this.stream = node.produceStream(this::answered);
@@ -70,14 +91,9 @@ final class RecordReplay implements AutoCloseable {
 
     /** Visits the records to restore, with their former offsets. */
     void read(BackupTopic topic, BackupPartition partition, Visitor visitor) throws IOException, InterruptedException {
-        if (partition.getBytes() == 0) return;
-        Path path = folder.file(topic, partition);
-        UncommittedBatches uncommitted = new UncommittedBatches();
-        try (BatchFile file = new BatchFile(path, partition.getBytes())) {
-            while (file.hasNext()) uncommitted.add(file.next());
-        }
+        UncommittedBatches uncommitted = UncommittedBatches.of(folder, topic, partition);
         LongPredicate unsettled = BackedUpQueues.unsettled(topic);
-        try (BatchFile file = new BatchFile(path, partition.getBytes())) {
+        try (BatchFile file = folder.batches(topic, partition)) {
             while (file.hasNext()) {
                 ByteBuffer batch = file.next();
                 BatchReader records = new BatchReader(batch, DECOMPRESSED_BYTES_MAX, uncommitted);
@@ -101,13 +117,46 @@ final class RecordReplay implements AutoCloseable {
         return record.build();
     }
 
-    private void add(NewRecord record, int codec, long newOffset) throws BackupException, InterruptedException {
+    private void add(NewRecord record, int codec, long newOffset) throws IOException, InterruptedException {
         int bytes = record.getSerializedSize() + RECORD_OVERHEAD_BYTES;
+        if (upload != null && bytes > LARGE_RECORD_BYTES) {
+            addLarge(upload, record, codec, newOffset);
+            return;
+        }
         if (codec != request.getCompressionValue() || requestBytes + bytes > REQUEST_BYTES) send();
         // the answer is compared with this offset
         if (request.getRecordsCount() == 0) request.setCorrelationId(newOffset).setCompressionValue(codec);
         request.addRecords(record);
         requestBytes += bytes;
+    }
+
+    private void addLarge(BatchUpload large, NewRecord record, int codec, long newOffset)
+            throws IOException, InterruptedException {
+        send();
+        finish();
+        stream.close();
+        stream = node.produceStream(this::answered);
+        BatchBuilder builder =
+                new BatchBuilder(BatchCompression.values()[codec], record.getSerializedSize() + REQUEST_BYTES);
+        builder.add(
+                record.getTimestampMs(),
+                record.hasKey() ? record.getKey() : null,
+                record.hasValue() ? record.getValue() : null,
+                record.getHeadersList().stream()
+                        .map(header ->
+                                new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null))
+                        .toList());
+        ByteBuffer batch = builder.build();
+        RecordBatch.setBaseOffset(batch, 0, newOffset);
+        large.send(RestoreBatchesRequest.newBuilder()
+                .setTopicId(
+                        Objects.requireNonNull(newIds.get(request.getTopic())).toString())
+                .setPartition(request.getPartition())
+                .setLogEndOffset(newOffset)
+                .setEndOffset(newOffset + 1)
+                .setBatches(UnsafeByteOperations.unsafeWrap(batch))
+                .build());
+        listener.copied(1, record.getSerializedSize());
     }
 
     private void send() throws BackupException, InterruptedException {

@@ -10,12 +10,14 @@ import akkord.protocol.grpc.v1.BackupOffset;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.GroupSummary;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.QueueConfig;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BackupMethods;
@@ -27,8 +29,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
 /** Restores one backup into a running cluster. Existing topics are never changed. */
@@ -52,6 +59,7 @@ public final class Restore {
     /** This many offsets, with their metadata, fit into one message between nodes. */
     private static final int OFFSETS_AT_A_TIME = 40;
 
+    private static final int PARTITIONS_AT_A_TIME = 4;
     private static final int NAMED_MAX = 10;
 
     private final AkkordClient node;
@@ -195,8 +203,16 @@ public final class Restore {
         for (BackupGroup group : contents.getGroupsList())
             for (BackupOffset offset : group.getOffsetsList())
                 translation(offset.getTopic(), offset.getPartition()).want(offset.getOffset());
+        boolean keepsOffsets = Feature.COPIED_BATCHES.isAllowedAt(
+                node.call(Methods.DESCRIBE_FEATURES, DescribeFeaturesRequest.getDefaultInstance())
+                        .getLevel());
         Set<String> renumbered = new TreeSet<>();
-        try (RecordReplay replay = new RecordReplay(node, folder, listener)) {
+        try (RecordReplay replay =
+                new RecordReplay(node, keepsOffsets ? new BatchUpload(node) : null, newIds, folder, listener)) {
+            List<BackupTopic> kept = contents.getTopicsList().stream()
+                    .filter(topic -> keepsOffsets && !BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic))
+                    .toList();
+            fillAtFormerOffsets(kept, new BatchUpload(node), listener);
             MqttStateRestore mqtt = null;
             for (BackupTopic topic : contents.getTopicsList())
                 if (MqttStateRestore.isState(topic)) {
@@ -204,19 +220,44 @@ public final class Restore {
                     mqtt.read(replay, topic);
                 }
             for (BackupTopic topic : contents.getTopicsList()) {
-                if (MqttStateRestore.isState(topic)) continue;
+                if (MqttStateRestore.isState(topic) || keepsOffsets && !BackedUpQueues.isQueue(topic)) continue;
                 for (BackupPartition partition : topic.getPartitionsList()) {
                     OffsetTranslation offsets = translation(topic.getName(), partition.getPartition());
                     replay.write(topic, partition, offsets);
-                    if (offsets.records() != partition.getEndOffset()) renumbered.add(topic.getName());
+                    if (!keepsOffsets && offsets.records() != partition.getEndOffset()) renumbered.add(topic.getName());
                 }
             }
             if (mqtt != null) mqtt.write(replay);
             replay.finish();
         }
         if (!renumbered.isEmpty())
-            listener.remark("the records of " + named(renumbered)
-                    + " have new offsets: those of groups are translated, those kept elsewhere are not");
+            listener.remark(
+                    "the records of " + named(renumbered)
+                            + " have new offsets, because the cluster is below feature level 4: those of groups are translated, those kept elsewhere are not");
+    }
+
+    private void fillAtFormerOffsets(List<BackupTopic> topics, BatchUpload upload, BackupListener listener)
+            throws IOException, InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(PARTITIONS_AT_A_TIME);
+        try {
+            List<Future<Boolean>> writes = new ArrayList<>();
+            for (BackupTopic topic : topics)
+                for (BackupPartition partition : topic.getPartitionsList()) {
+                    translation(topic.getName(), partition.getPartition()).keepOffsets();
+                    BatchReplay replay = new BatchReplay(
+                            upload, listener, topic, partition, String.valueOf(newIds.get(topic.getName())));
+                    writes.add(threads.submit(() -> {
+                        replay.write(folder, node);
+                        return true;
+                    }));
+                }
+            for (Future<Boolean> write : writes) write.get();
+        } catch (ExecutionException failed) {
+            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            throw new BackupException(String.valueOf(cause.getMessage()), cause);
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     private OffsetTranslation translation(String topic, int partition) {

@@ -3,6 +3,9 @@ package akkord.sharding.backup;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,8 +14,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Finds a partition's batches of transactions that were aborted or still open at the cut. Pass all batches to {@link
- * #add} before filtering.
+ * Finds a partition's batches of transactions that were aborted or still open at the cut.
  */
 final class UncommittedBatches implements BatchReader.Filter {
 
@@ -22,7 +24,15 @@ final class UncommittedBatches implements BatchReader.Filter {
     /** By producer id: the aborted offset ranges, from start to exclusive end. */
     private final Map<Long, NavigableMap<Long, Long>> aborted = new HashMap<>();
 
-    void add(ByteBuffer batch) {
+    static UncommittedBatches of(BackupFolder folder, BackupTopic topic, BackupPartition partition) throws IOException {
+        UncommittedBatches uncommitted = new UncommittedBatches();
+        try (BatchFile file = folder.batches(topic, partition)) {
+            while (file.hasNext()) uncommitted.add(file.next());
+        }
+        return uncommitted;
+    }
+
+    private void add(ByteBuffer batch) {
         if (!RecordBatch.isTransactional(batch, 0)) return;
         long producer = RecordBatch.producerId(batch, 0);
         if (!RecordBatch.isControl(batch, 0)) open.putIfAbsent(producer, RecordBatch.baseOffset(batch, 0));

@@ -2,6 +2,8 @@ package akkord.sharding.client;
 
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupGroup;
+import akkord.protocol.grpc.v1.BackupSecurity;
+import akkord.protocol.grpc.v1.BackupUser;
 import akkord.protocol.grpc.v1.CutStoredTopicsRequest;
 import akkord.protocol.grpc.v1.DescribeContentsRequest;
 import akkord.protocol.grpc.v1.HoldRequest;
@@ -14,6 +16,8 @@ import akkord.protocol.grpc.v1.ListUnfinishedRequest;
 import akkord.protocol.grpc.v1.ListUnfinishedResponse;
 import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
+import akkord.protocol.grpc.v1.ReadSecurityRequest;
+import akkord.protocol.grpc.v1.RestoreBatchesRequest;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.RestoreStoredPartitionRequest;
@@ -38,6 +42,15 @@ public final class BackupMethods {
             "Backups/ListLogEnds", ListLogEndsRequest.getDefaultInstance(), ListLogEndsResponse.getDefaultInstance());
     public static final MethodDescriptor<ReadBatchesRequest, ReadBatchesResponse> READ_BATCHES = Methods.unary(
             "Backups/ReadBatches", ReadBatchesRequest.getDefaultInstance(), ReadBatchesResponse.getDefaultInstance());
+    public static final MethodDescriptor<RestoreBatchesRequest, RestoreResponse> RESTORE_BATCHES = Methods.method(
+            MethodDescriptor.MethodType.BIDI_STREAMING,
+            "Backups/RestoreBatches",
+            RestoreBatchesRequest.getDefaultInstance(),
+            RestoreResponse.getDefaultInstance());
+    public static final MethodDescriptor<ReadSecurityRequest, BackupSecurity> READ_SECURITY = Methods.unary(
+            "Backups/ReadSecurity", ReadSecurityRequest.getDefaultInstance(), BackupSecurity.getDefaultInstance());
+    public static final MethodDescriptor<BackupUser, RestoreResponse> RESTORE_USER =
+            Methods.unary("Backups/RestoreUser", BackupUser.getDefaultInstance(), RestoreResponse.getDefaultInstance());
     public static final MethodDescriptor<BackupGroup, RestoreResponse> RESTORE_GROUP = Methods.unary(
             "Backups/RestoreGroup", BackupGroup.getDefaultInstance(), RestoreResponse.getDefaultInstance());
     public static final MethodDescriptor<RestoreSettingsRequest, RestoreResponse> RESTORE_SETTINGS = Methods.unary(

@@ -21,6 +21,8 @@ import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CreateTopicResponse;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteGroupResponse;
+import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteRecordsResponse;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DeleteTopicResponse;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
@@ -147,6 +149,10 @@ public final class Methods {
             "Consumer/Consume",
             ConsumeRequest.getDefaultInstance(),
             ConsumeResponse.getDefaultInstance());
+    public static final MethodDescriptor<DeleteRecordsRequest, DeleteRecordsResponse> DELETE_RECORDS = unary(
+            "Topics/DeleteRecords",
+            DeleteRecordsRequest.getDefaultInstance(),
+            DeleteRecordsResponse.getDefaultInstance());
     public static final MethodDescriptor<ListGroupsRequest, ListGroupsResponse> LIST_GROUPS =
             unary("Groups/List", ListGroupsRequest.getDefaultInstance(), ListGroupsResponse.getDefaultInstance());
     public static final MethodDescriptor<DescribeGroupRequest, DescribeGroupResponse> DESCRIBE_GROUP = unary(

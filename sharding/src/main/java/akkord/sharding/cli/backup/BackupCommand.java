@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** {@code akkord backup}. */
 @Command(
         name = "backup",
-        description = "Copy topics, schemas, settings and groups into a folder while the cluster runs.",
+        description = "Copy topics, schemas, settings, groups and users into a folder while the cluster runs.",
         footer = {
             "",
             "Each transaction is in the copy whole or not at all, and no group is ahead of",
@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  akkord backup /backups/monday",
+            "  akkord backup /backups/tuesday --since /backups/monday",
             "  akkord backup /backups/monday --verify"
         })
 public final class BackupCommand implements Callable<Integer> {
@@ -50,6 +51,12 @@ public final class BackupCommand implements Callable<Integer> {
             description = "Only these topics and the groups that read them (default: all, and the cluster's settings).")
     private Set<String> topics = new TreeSet<>();
 
+    @Option(
+            names = "--since",
+            paramLabel = "EARLIER",
+            description = "Read only the records that this earlier backup lacks, and share its files by hard links.")
+    private @Nullable Path since;
+
     @Option(names = "--verify", description = "Take none: check every byte of the backup in FOLDER. Needs no cluster.")
     private boolean verify;
 
@@ -65,7 +72,8 @@ public final class BackupCommand implements Callable<Integer> {
     private BackupContents take(BackupFolder files) throws IOException, InterruptedException {
         try (AkkordClient node = connection.open();
                 BackupOutput output = new BackupOutput(Invocation.err(spec))) {
-            return new Backup(files, output).take(node, connection::open, topics);
+            return new Backup(files, since == null ? null : new BackupFolder(since), output)
+                    .take(node, connection::open, topics);
         }
     }
 }

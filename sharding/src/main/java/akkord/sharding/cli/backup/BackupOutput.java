@@ -1,7 +1,8 @@
 package akkord.sharding.cli.backup;
 
 import akkord.protocol.grpc.v1.BackupContents;
-import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupPiece;
+import akkord.protocol.grpc.v1.BackupSecurityFile;
 import akkord.sharding.backup.BackupListener;
 import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.cli.output.Quantities;
@@ -23,7 +24,10 @@ final class BackupOutput implements BackupListener, AutoCloseable {
     static String summary(BackupContents contents) {
         long bytes = contents.getTopicsList().stream()
                 .flatMap(topic -> topic.getPartitionsList().stream())
-                .mapToLong(BackupPartition::getBytes)
+                .mapToLong(partition -> partition.getBytes()
+                        + partition.getEarlierList().stream()
+                                .mapToLong(BackupPiece::getBytes)
+                                .sum())
                 .sum();
         return Quantities.count(contents.getTopicsCount(), "topic") + " (" + Quantities.size(bytes) + ")"
                 + (contents.hasSchemas()
@@ -32,6 +36,11 @@ final class BackupOutput implements BackupListener, AutoCloseable {
                 + " and "
                 + Quantities.count(contents.getGroupsCount(), "group") + " as of "
                 + Instant.ofEpochMilli(contents.getTakenMs());
+    }
+
+    static String summary(BackupSecurityFile security) {
+        return Quantities.count(security.getUsers(), "user") + ", " + Quantities.count(security.getAcls(), "ACL")
+                + " and " + Quantities.count(security.getQuotas(), "quota");
     }
 
     @Override

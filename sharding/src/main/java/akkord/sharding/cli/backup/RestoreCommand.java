@@ -8,6 +8,7 @@ import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.Restore;
 import akkord.sharding.backup.RestoreFromStore;
 import akkord.sharding.backup.SchemaRestore;
+import akkord.sharding.backup.SecurityBackup;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
@@ -100,6 +101,11 @@ public final class RestoreCommand implements Callable<Integer> {
                     "Which subjects to restore; topics: those whose names begin with a restored topic's and a dash (default: all, or topics with --topic).")
     private @Nullable SchemaChoice schemas;
 
+    @Option(
+            names = "--security",
+            description = "Also add the backup's users, ACLs and quotas. Users and quotas that exist are kept.")
+    private boolean security;
+
     @Option(names = "--dry-run", description = "Check the backup and the cluster; change nothing.")
     private boolean dryRun;
 
@@ -108,6 +114,8 @@ public final class RestoreCommand implements Callable<Integer> {
         Invocation.requireAtLeast(spec, "--replication-factor", replicationFactor, 1);
         if (fromStore == (folder != null))
             throw Invocation.misuse(spec, "Give either a backup's FOLDER or --from-store.");
+        if (security && (fromStore || !topics.isEmpty()))
+            throw Invocation.misuse(spec, "--security needs a whole backup, without --topic or --from-store.");
         if (folder == null) return restoreFromStore();
         if (!clusterId.isEmpty()) throw Invocation.misuse(spec, "--cluster-id needs --from-store.");
         BackupFolder files = new BackupFolder(folder);
@@ -116,10 +124,16 @@ public final class RestoreCommand implements Callable<Integer> {
                 BackupOutput output = new BackupOutput(Invocation.err(spec))) {
             Restore restore = new Restore(node, files, contents);
             SchemaRestore registry = new SchemaRestore(node, files, contents, subject -> isRestored(subject, contents));
+            SecurityBackup users = security && contents.hasSecurity() ? new SecurityBackup(node, files) : null;
             restore.check();
+            if (users != null) users.check();
             if (schemas() != SchemaChoice.NONE) registry.check();
             if (!dryRun && schemas() != SchemaChoice.NONE) registry.run(System.currentTimeMillis());
             if (!dryRun) restore.run(output);
+            if (!dryRun && users != null) users.restore();
+            if (contents.hasSecurity())
+                output.remark("the backup has " + BackupOutput.summary(contents.getSecurity())
+                        + (security ? "" : ", which only --security restores"));
         }
         Invocation.out(spec)
                 .println((dryRun ? "Would restore " : "Restored ")

@@ -1,5 +1,6 @@
 package akkord.protocol.services.backup;
 
+import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
@@ -15,7 +16,9 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.group.GroupName;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupGroup;
+import akkord.protocol.grpc.v1.BackupSecurity;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.BackupUser;
 import akkord.protocol.grpc.v1.Backups;
 import akkord.protocol.grpc.v1.CutStoredTopicsRequest;
 import akkord.protocol.grpc.v1.DescribeContentsRequest;
@@ -29,6 +32,8 @@ import akkord.protocol.grpc.v1.ListUnfinishedRequest;
 import akkord.protocol.grpc.v1.ListUnfinishedResponse;
 import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
+import akkord.protocol.grpc.v1.ReadSecurityRequest;
+import akkord.protocol.grpc.v1.RestoreBatchesRequest;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.RestoreStoredPartitionRequest;
@@ -41,6 +46,7 @@ import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.security.SecurityCopies;
 import akkord.protocol.transaction.TransactionListing;
 import akkord.protocol.transaction.TransactionPhase;
 import java.util.List;
@@ -162,6 +168,22 @@ public final class BackupsService implements Backups {
     @Override
     public CompletionStage<ReadBatchesResponse> readBatches(ReadBatchesRequest in) {
         return logs.read(in);
+    }
+
+    @Override
+    public Source<RestoreResponse, NotUsed> restoreBatches(Source<RestoreBatchesRequest, NotUsed> in) {
+        return Source.completionStage(new RestoredBatches(context, logs, system).append(in));
+    }
+
+    @Override
+    public CompletionStage<BackupSecurity> readSecurity(ReadSecurityRequest in) {
+        return CompletableFuture.completedFuture(
+                SecurityCopies.of(context.metadata().image().security()));
+    }
+
+    @Override
+    public CompletionStage<RestoreResponse> restoreUser(BackupUser in) {
+        return context.security().restore(in).thenApply(done -> RestoreResponse.getDefaultInstance());
     }
 
     @Override

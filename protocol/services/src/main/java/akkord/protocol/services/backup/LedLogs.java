@@ -89,7 +89,7 @@ final class LedLogs {
                 });
     }
 
-    private TopicImage topic(String id) {
+    TopicImage topic(String id) {
         try {
             return context.metadata()
                     .image()

@@ -7,6 +7,7 @@ import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.grpc.health.v1.Health;
 import akkord.protocol.grpc.v1.Backups;
+import akkord.protocol.grpc.v1.BackupsClient;
 import akkord.protocol.grpc.v1.Balance;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterClient;
@@ -92,6 +93,7 @@ import akkord.protocol.services.registry.SchemasService;
 import akkord.protocol.services.relay.LeaderReads;
 import akkord.protocol.services.relay.RelayService;
 import akkord.protocol.services.rights.MethodRights;
+import akkord.protocol.services.security.SecurityCopies;
 import akkord.protocol.services.security.SecurityService;
 import akkord.protocol.services.sql.live.NamedQueries;
 import akkord.protocol.services.topic.TopicContext;
@@ -178,7 +180,7 @@ public final class NodeServices {
                 new Service<>(Security.name, Security.class, security(system, context, settings)),
                 new Service<>(
                         Features.name, Features.class, new FeaturesService(context.metadata(), context.controller())),
-                new Service<>(Backups.name, Backups.class, backups(system, context)),
+                new Service<>(Backups.name, Backups.class, backups(system, context, settings)),
                 new Service<>(Mqtt.name, Mqtt.class, mqtt),
                 new Service<>(Balance.name, Balance.class, balance(context)),
                 new Service<>(Cluster.name, Cluster.class, cluster(system, context))));
@@ -363,7 +365,7 @@ public final class NodeServices {
                 system.settings().config()));
     }
 
-    private static Backups backups(ActorSystem<?> system, DoorContext context) {
+    private static Backups backups(ActorSystem<?> system, DoorContext context, ServiceSettings settings) {
         TopicConfigs configs = new TopicConfigs(context.settings());
         return new BackupsService(
                 system,
@@ -377,6 +379,9 @@ public final class NodeServices {
                         context.shareOffsets(),
                         context.transactions(),
                         context.queues(),
+                        new PeerClients<>(context.peers(system), BackupsClient::create, channel -> channel),
+                        new SecurityCopies(securityAdmin(context, settings)),
+                        context.broker().requestBytesMax(),
                         topic -> configs.of(topic).cleanupPolicy().compacts()
                                 || topic.config().containsKey(QueueConfig.KEY)));
     }
@@ -420,13 +425,17 @@ public final class NodeServices {
 
     private static Security security(ActorSystem<?> system, DoorContext context, ServiceSettings settings) {
         return new SecurityService(
-                new SecurityAdmin(
-                        context.controller(),
-                        context.metadata(),
-                        context.security().authorizer(),
-                        settings.topicServesWithin()),
+                securityAdmin(context, settings),
                 context.metadata(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")));
+    }
+
+    private static SecurityAdmin securityAdmin(DoorContext context, ServiceSettings settings) {
+        return new SecurityAdmin(
+                context.controller(),
+                context.metadata(),
+                context.security().authorizer(),
+                settings.topicServesWithin());
     }
 
     private static GroupConfigs groups(DoorContext context) {

@@ -139,7 +139,7 @@ public final class SecurityService implements Security {
     }
 
     /** Fails with the first refusal. */
-    private static CompletionStage<List<SecurityResult>> done(CompletionStage<List<SecurityResult>> asked) {
+    static CompletionStage<List<SecurityResult>> done(CompletionStage<List<SecurityResult>> asked) {
         return asked.thenApply(results -> {
             for (SecurityResult result : results) {
                 Refusal why = result.why();

@@ -1,0 +1,94 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.DeleteRecordsRequest;
+import akkord.protocol.grpc.v1.RestoreBatchesRequest;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.Methods;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Writes the committed batches of one partition into an empty one, at their former offsets. They lose their producers and
+ * transactions; markers and aborted batches become gaps.
+ */
+final class BatchReplay {
+
+    private static final int REQUEST_BYTES = 2 << 20;
+
+    private final BatchUpload upload;
+    private final BackupListener listener;
+    private final BackupTopic topic;
+    private final BackupPartition partition;
+    private final RestoreBatchesRequest.Builder request;
+    private ByteString batches = ByteString.EMPTY;
+    private long records;
+
+    /** @param topicId of the new topic */
+    BatchReplay(
+            BatchUpload upload, BackupListener listener, BackupTopic topic, BackupPartition partition, String topicId) {
+        this.upload = upload;
+        this.listener = listener;
+        this.topic = topic;
+        this.partition = partition;
+        this.request = RestoreBatchesRequest.newBuilder()
+                .setTopicId(topicId)
+                .setPartition(partition.getPartition())
+                .setStartOffset(partition.getStartOffset());
+    }
+
+    void write(BackupFolder folder, AkkordClient node) throws IOException, InterruptedException {
+        if (partition.getEndOffset() == 0) return;
+        UncommittedBatches uncommitted = UncommittedBatches.of(folder, topic, partition);
+        // The log of a tiered partition begins at 0, with a gap.
+        boolean beginsBelowStart = partition.getStartOffset() > 0
+                && "true".equalsIgnoreCase(topic.getConfigOrDefault("remote.storage.enable", ""));
+        try (BatchFile file = folder.batches(topic, partition)) {
+            while (file.hasNext()) {
+                ByteBuffer batch = file.next();
+                if (RecordBatch.isControl(batch, 0)
+                        || RecordBatch.recordCount(batch, 0) == 0
+                        || uncommitted.isLeftOut(batch, 0)
+                        || RecordBatch.lastOffset(batch, 0) < partition.getStartOffset()) continue;
+                beginsBelowStart |= RecordBatch.baseOffset(batch, 0) < partition.getStartOffset();
+                add(batch);
+            }
+        }
+        request.setEndOffset(partition.getEndOffset());
+        send();
+        if (beginsBelowStart) deleteBelowStart(node);
+    }
+
+    private void add(ByteBuffer batch) throws IOException, InterruptedException {
+        if (!batches.isEmpty() && (long) batches.size() + batch.remaining() > REQUEST_BYTES) send();
+        if (RecordBatch.isTransactional(batch, 0)) RecordBatch.clearTransactional(batch, 0);
+        if (RecordBatch.producerId(batch, 0) != RecordBatch.NO_PRODUCER_ID)
+            RecordBatch.setProducer(batch, 0, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
+        request.setEndOffset(RecordBatch.lastOffset(batch, 0) + 1);
+        records += RecordBatch.recordCount(batch, 0);
+        batches = batches.concat(UnsafeByteOperations.unsafeWrap(batch));
+    }
+
+    private void send() throws IOException, InterruptedException {
+        upload.send(request.setBatches(batches).build());
+        synchronized (listener) {
+            listener.copied(records, batches.size());
+        }
+        request.setLogEndOffset(request.getEndOffset());
+        batches = ByteString.EMPTY;
+        records = 0;
+    }
+
+    private void deleteBelowStart(AkkordClient node) throws IOException, InterruptedException {
+        DeleteRecordsRequest delete = DeleteRecordsRequest.newBuilder()
+                .setName(topic.getName())
+                .addPartitions(partition.getPartition())
+                .setBeforeOffset(partition.getStartOffset())
+                .build();
+        Retries.of(() -> node.call(Methods.DELETE_RECORDS, delete));
+    }
+}
