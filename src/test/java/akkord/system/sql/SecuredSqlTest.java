@@ -225,9 +225,19 @@ class SecuredSqlTest {
     @Order(Integer.MAX_VALUE)
     void noProcessAndNoFileOutlivesAKilledNode() throws Exception {
         try (Connection sql = clerk()) {
-            CompletableFuture.runAsync(() -> Rows.error(sql, SPILLING), task -> new Thread(task).start());
-            Eventually.holds("the statement spills", WITHIN, () -> files().stream()
-                    .anyMatch(file -> file.getParent().endsWith("spill")));
+            // The sort must also fit into a process whose heap has grown.
+            for (int i = 0; i < 3; i++)
+                assertThat(Rows.error(sql, "SELECT repeat('x', 30000000)").getMessage())
+                        .contains("akkord.sql.row-size-max");
+            var failure =
+                    CompletableFuture.supplyAsync(() -> Rows.error(sql, SPILLING), task -> new Thread(task).start());
+            Eventually.holds("the statement spills", WITHIN, () -> {
+                if (failure.isDone())
+                    throw new AssertionError("the statement has ended: "
+                            + failure.handle((error, thrown) -> error == null ? thrown : error)
+                                    .join() + "\n" + node.logTail());
+                return files().stream().anyMatch(file -> file.getParent().endsWith("spill"));
+            });
             List<ProcessHandle> engines = engines();
 
             node.close();

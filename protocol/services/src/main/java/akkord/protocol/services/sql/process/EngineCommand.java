@@ -46,11 +46,14 @@ public record EngineCommand(SqlSettings settings, int niceness, String version) 
         return process;
     }
 
-    /** Half of the process's memory is DuckDB's to manage. The rest is for the JVM, and for what DuckDB does not count. */
+    /**
+     * DuckDB manages two fifths of the process's memory, and a sort takes a fifth more than DuckDB counts. The heap may have grown to
+     * its quarter in an earlier statement, and the JVM itself needs about 100 MiB.
+     */
     EngineSetup setup(Path folder) {
         return EngineSetup.newBuilder()
                 .setFolder(folder.toString())
-                .setMemoryBytesMax(settings.memoryBytesMax() / 2)
+                .setMemoryBytesMax(settings.memoryBytesMax() / 5 * 2)
                 .setSpillBytesMax(settings.spillBytesMax())
                 .setThreads(settings.threads())
                 .setColumnsMax(settings.columnsMax())

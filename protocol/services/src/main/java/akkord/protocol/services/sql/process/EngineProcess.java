@@ -204,12 +204,18 @@ public final class EngineProcess {
         return !sessions.isEmpty();
     }
 
-    /** 0 on systems without {@code /proc}, where only DuckDB's own limit and that of the heap apply. */
+    /**
+     * Without the pages of mapped libraries, which a statement does not control. 0 on systems without {@code /proc}, where only DuckDB's
+     * own limit and that of the heap apply.
+     */
     private static long residentBytes(Path status) {
         try {
-            for (String line : Files.readAllLines(status))
-                if (line.startsWith("VmRSS:")) return 1024 * Long.parseLong(line.replaceAll("\\D", ""));
-            return 0;
+            long kibibytes = 0;
+            for (String line : Files.readAllLines(status)) {
+                if (line.startsWith("VmRSS:")) kibibytes += Long.parseLong(line.replaceAll("\\D", ""));
+                if (line.startsWith("RssFile:")) kibibytes -= Long.parseLong(line.replaceAll("\\D", ""));
+            }
+            return 1024 * kibibytes;
         } catch (IOException absent) {
             return 0;
         }
