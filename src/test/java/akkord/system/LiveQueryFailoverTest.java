@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.sql.LiveScenario;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,11 +26,15 @@ class LiveQueryFailoverTest {
             scenario.start(asked);
             for (int burst = 0; burst < 3; burst++) scenario.burst(asked);
             scenario.awaitNoLag(asked);
-            List<String> placed = LiveScenario.sql(asked, "SHOW LIVE QUERIES");
-            RunningNode victim = cluster.others(asked).stream()
-                    .filter(node -> placed.stream().anyMatch(line -> runsOn(line, node)))
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("all queries run on one node: " + placed));
+            // A node that registers with the sharding coordinator late gets its queries by a rebalance.
+            List<RunningNode> hosts = new ArrayList<>();
+            Eventually.holds("a query runs on another node", Duration.ofMinutes(2), () -> {
+                List<String> placed = LiveScenario.sql(asked, "SHOW LIVE QUERIES");
+                for (RunningNode node : cluster.others(asked))
+                    if (placed.stream().anyMatch(line -> runsOn(line, node))) return hosts.add(node);
+                throw new IllegalStateException(placed.toString());
+            });
+            RunningNode victim = hosts.get(0);
 
             scenario.burst(asked);
             victim.kill9();

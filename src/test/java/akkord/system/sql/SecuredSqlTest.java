@@ -58,6 +58,9 @@ class SecuredSqlTest {
     /** Sorts more than fits into the memory. */
     private static final String SPILLING = "SELECT n, md5(n::text) FROM generate_series(1, 1000000000) n ORDER BY 2";
 
+    private static final String ENDLESS =
+            "SELECT levenshtein(repeat('a', 1000000 + n), repeat('b', 1000000)) FROM generate_series(1, 2) n";
+
     @TempDir
     static Path folder;
 
@@ -206,16 +209,16 @@ class SecuredSqlTest {
 
             assertThat(Rows.of(sql, "SELECT 1")).containsExactly("1");
             List<ProcessHandle> before = engines();
-            Rows.run(sql, "SET statement_timeout = '2s'");
-            assertThat(Rows.error(
-                                    sql,
-                                    "SELECT levenshtein(repeat('a', 1000000 + n), repeat('b', 1000000)) FROM generate_series(1, 2) n")
-                            .getSQLState())
-                    .isEqualTo("57014");
-            Eventually.holds(
-                    "the process is killed", WITHIN, () -> !before.stream().allMatch(ProcessHandle::isAlive));
+            // A statement whose time ends while it is still being planned stops by itself.
+            Eventually.holds("the process is killed", WITHIN, () -> {
+                Rows.run(sql, "SET statement_timeout = '2s'");
+                assertThat(Rows.error(sql, ENDLESS).getSQLState()).isEqualTo("57014");
+                Rows.run(sql, "RESET statement_timeout");
+                // Waits for the only process to be free or gone.
+                assertThat(Rows.of(sql, "SELECT 1")).containsExactly("1");
+                return !before.stream().allMatch(ProcessHandle::isAlive);
+            });
 
-            Rows.run(sql, "RESET statement_timeout");
             assertThat(Rows.error(sql, "SELECT repeat('x', 9000000)").getMessage())
                     .contains("akkord.sql.row-size-max");
         }

@@ -102,6 +102,8 @@ class SqlCommandAndHttpTest {
 
     @Test
     void httpReportsAnEarlyErrorByItsStatusAndALateOneInTheBody() throws Exception {
+        // Starts the engine, since an error is early only for ten seconds.
+        post("application/sql", "*/*", "SELECT 1");
         HttpResponse<String> early = post("application/sql", "*/*", "SELECT * FROM sale");
         assertThat(early.statusCode()).isEqualTo(404);
         assertThat(early.body()).contains("\"sqlstate\":\"42P01\"", "\"position\":15");

@@ -51,7 +51,13 @@ final class SqlNode implements AutoCloseable {
     SqlNode() throws IOException {
         folder = Files.createTempDirectory("akkord-sql");
         process = RunningNode.start(
-                folder.resolve("data"), "--sql-port=" + port, SAME_PRIORITY, "-Dakkord.sql.discovery-records-max=3000");
+                folder.resolve("data"),
+                "--sql-port=" + port,
+                SAME_PRIORITY,
+                "-Dakkord.sql.discovery-records-max=3000",
+                // Tests write records with old timestamps.
+                "-Dbroker.log.retention.ms=-1",
+                "-Dbroker.log.cleaner.backoff.ms=500");
         client = Akkord.at(process.server());
     }
 
