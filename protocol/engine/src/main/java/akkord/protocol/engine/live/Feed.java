@@ -109,6 +109,7 @@ final class Feed {
             FetchRequest.Builder request = FetchRequest.newBuilder()
                     .setMaxBytes(1)
                     .setUntilEnd(true)
+                    .setExactEnd(true)
                     .addPartitions(from(partition, Start.newBuilder().setTimestampMs(Math.max(0, timestampMillis))));
             for (PartitionRecords first : link.call(NodeCall.newBuilder().setFetch(request), FetchResponse.parser())
                     .getPartitionsList()) {

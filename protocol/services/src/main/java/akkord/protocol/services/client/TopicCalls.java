@@ -127,7 +127,12 @@ public record TopicCalls(CallerServices services) {
 
     /** The log bounds of the partitions whose leaders respond. */
     public CompletionStage<Map<TopicPartition, Bounds>> bounds(Collection<TopicPartition> partitions) {
-        FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
+        return bounds(partitions, FetchRequest.newBuilder());
+    }
+
+    private CompletionStage<Map<TopicPartition, Bounds>> bounds(
+            Collection<TopicPartition> partitions, FetchRequest.Builder request) {
+        request.setMaxBytes(1).setUntilEnd(true);
         for (TopicPartition partition : partitions) request.addPartitions(from(partition, LATEST));
         return fetch(request).handle((answers, failure) -> {
             Map<TopicPartition, Bounds> bounds = new HashMap<>();
@@ -147,11 +152,19 @@ public record TopicCalls(CallerServices services) {
 
     /** Fails unless all leaders answer. */
     public CompletionStage<Map<TopicPartition, Bounds>> allBounds(Collection<TopicPartition> partitions) {
-        return bounds(partitions).thenApply(bounds -> {
-            for (TopicPartition partition : partitions)
-                if (!bounds.containsKey(partition)) throw withoutLeader(partition);
-            return bounds;
-        });
+        return bounds(partitions).thenApply(bounds -> complete(partitions, bounds));
+    }
+
+    /** Fails unless all leaders answer and know what is committed, so the bounds include every acknowledged record. */
+    public CompletionStage<Map<TopicPartition, Bounds>> exactBounds(Collection<TopicPartition> partitions) {
+        return bounds(partitions, FetchRequest.newBuilder().setExactEnd(true))
+                .thenApply(bounds -> complete(partitions, bounds));
+    }
+
+    private static Map<TopicPartition, Bounds> complete(
+            Collection<TopicPartition> partitions, Map<TopicPartition, Bounds> bounds) {
+        for (TopicPartition partition : partitions) if (!bounds.containsKey(partition)) throw withoutLeader(partition);
+        return bounds;
     }
 
     /**

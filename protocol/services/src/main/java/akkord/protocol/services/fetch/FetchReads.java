@@ -95,6 +95,7 @@ final class FetchReads {
         List<CompletableFuture<FetchPosition>> starts = new ArrayList<>();
         for (PartitionFetch fetch : request.getPartitionsList()) {
             try {
+                if (request.getExactEnd()) reader.checkKnowsEnd(request, fetch);
                 starts.add(reader.start(fetch, request.getUntilEnd(), isolation, files));
             } catch (RefusedException refusal) {
                 starts.add(CompletableFuture.failedFuture(refusal));

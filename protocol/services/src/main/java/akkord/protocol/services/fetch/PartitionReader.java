@@ -52,11 +52,24 @@ final class PartitionReader {
     /** Whether an end is asked for of a partition whose leader is new or unconfirmed, and may not know that end yet. */
     boolean awaitsCommittedEnd(FetchRequest request) {
         return request.getPartitionsList().stream()
-                .filter(fetch -> request.getUntilEnd() || fetch.getStart().hasLatest())
+                .filter(fetch -> needsEnd(request, fetch))
                 .map(fetch -> led.find(new TopicPartition(fetch.getTopic(), fetch.getPartition())))
                 .filter(Objects::nonNull)
                 .anyMatch(local ->
                         !local.view().knowsCommittedEnd() || !local.lease().confirms(local.view()));
+    }
+
+    /** @throws RefusedException if the fetch needs an end that a new leader does not know yet */
+    void checkKnowsEnd(FetchRequest request, PartitionFetch fetch) {
+        TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
+        if (needsEnd(request, fetch) && !led.partition(partition).view().knowsCommittedEnd())
+            throw new RefusedException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "the new leader of " + partition + " does not know yet what is committed; retry");
+    }
+
+    private static boolean needsEnd(FetchRequest request, PartitionFetch fetch) {
+        return request.getUntilEnd() || fetch.getStart().hasLatest();
     }
 
     /**

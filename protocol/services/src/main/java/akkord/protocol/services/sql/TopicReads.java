@@ -151,7 +151,7 @@ final class TopicReads implements EngineCalls {
         List<TopicPartition> partitions = IntStream.range(0, topic.partitions().size())
                 .mapToObj(number -> new TopicPartition(name, number))
                 .toList();
-        return new TopicCalls(caller).allBounds(partitions).thenApply(bounds -> {
+        return new TopicCalls(caller).exactBounds(partitions).thenApply(bounds -> {
             TopicState.Builder state = TopicState.newBuilder().setName(name).setColumns(known);
             for (TopicPartition partition : partitions) {
                 TopicCalls.Bounds span = Objects.requireNonNull(bounds.get(partition));

@@ -127,6 +127,19 @@ class FetchCallsTest extends DoorCalls {
     }
 
     @Test
+    void anExactEndIsRefusedWhileANewLeaderDoesNotKnowIt() {
+        for (int i = 0; i < 3; i++) produce(one("inexact", "v" + i));
+        MemoryPartition partition = door.node.partition("inexact", 0);
+        partition.elect(1);
+        partition.looksLeft = Integer.MAX_VALUE;
+
+        FetchRequest request =
+                from("inexact", 0, latest()).toBuilder().setExactEnd(true).build();
+
+        assertRefused(refusedFetch(request), Code.UNAVAILABLE, "does not know yet what is committed");
+    }
+
+    @Test
     void aFetchWaitsForRecordsAndNoLonger() throws Exception {
         produce(one("waits", "x"));
         FetchRequest request =

@@ -71,7 +71,7 @@ final class MemoryPartition implements LocalPartition, LogReader {
     private final List<AbortedTransaction> aborted = new CopyOnWriteArrayList<>();
     private volatile long openFrom = Long.MAX_VALUE;
     private volatile PartitionView view;
-    private int looksLeft;
+    int looksLeft;
 
     MemoryPartition(ActorSystem<?> system, TopicPartition name, TopicId id) {
         this.name = name;
