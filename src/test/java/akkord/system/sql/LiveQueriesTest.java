@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -203,6 +204,21 @@ class LiveQueriesTest {
                         .getMessage())
                 .contains("that it follows");
         assertThat(Rows.error(sql, "PAUSE LIVE QUERY q").getSQLState()).isEqualTo("42704");
+    }
+
+    @Test
+    void aNamedQueryWithWindowsNeedsACompactionLagThatCoversThem() throws Exception {
+        try (Admin admin = node.client.admin()) {
+            admin.createTopic("stock", 1, 0, Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "3600000"));
+        }
+        node.write(List.of(ProducerRecord.of("stock", "{}").withKey("a")));
+        String create =
+                "CREATE LIVE QUERY stock_changes AS SELECT count(*) FROM tumble(stock, _timestamp, interval '%s') GROUP BY window_end";
+
+        assertThat(Rows.error(sql, create.formatted("1 hour")).getHint())
+                .contains("min.compaction.lag.ms to at least 3902000");
+        Rows.run(sql, create.formatted("1 minute"));
+        Rows.run(sql, "DROP LIVE QUERY stock_changes");
     }
 
     private void write(String topic, String... values) throws Exception {

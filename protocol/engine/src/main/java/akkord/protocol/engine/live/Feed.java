@@ -46,11 +46,16 @@ final class Feed {
         return Collections.unmodifiableList(positions);
     }
 
-    /** The offsets that retention has deleted before they were read, since the last call. */
+    /** The offsets that were deleted before they were read or replayed, since the last call. */
     long takeDeleted() {
         long offsets = deleted;
         deleted = 0;
         return offsets;
+    }
+
+    /** For the records that a replay has not found again. Those before the log's start are already counted. */
+    void countMissing(long records) {
+        deleted = Math.max(deleted, records);
     }
 
     /** Waits briefly for new records. @param order partitions with a lower value are read first */

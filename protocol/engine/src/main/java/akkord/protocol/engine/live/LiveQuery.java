@@ -15,6 +15,8 @@ import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SqlColumns;
 import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlResponse;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,9 @@ public final class LiveQuery {
 
     /** How often notices are sent, new partitions are sought, and a checkpoint is sent although there are no rows. */
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Allows for the loss of a node and the replay. */
+    private static final long RESTART_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
     private final DuckSession duck;
     private final SessionLink link;
@@ -55,6 +60,7 @@ public final class LiveQuery {
         while (true) {
             LivePlan plan = planner.withRareColumns(() -> LivePlan.of(duck, link, planner, query));
             if (checkpoint.getTopicId().isEmpty()) checkpoint = first(plan);
+            if (statement.getChecksReplay()) checkReplay(plan);
             Run run = new Run(plan);
             if (statement.getRequest().getDescribeOnly()) {
                 link.send(FromEngine.newBuilder().setCheckpoint(checkpoint));
@@ -62,6 +68,19 @@ public final class LiveQuery {
             }
             run.untilColumnsChange();
         }
+    }
+
+    private void checkReplay(LivePlan plan) {
+        if (plan.windows().isEmpty()) return;
+        long neededMillis = plan.windows().get().window().size() / 1000
+                + statement.getLive().getLatenessMs()
+                + RESTART_MILLIS;
+        if (plan.topic().compactionLagMillis().orElse(Long.MAX_VALUE) < neededMillis)
+            throw new SqlFailure(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "compaction of the topic \"" + plan.topic().name()
+                                    + "\" may remove records of open windows, which the query must read again after a restart")
+                    .withHint("Set the topic's min.compaction.lag.ms to at least " + neededMillis + ".");
     }
 
     /** From now on means the windows that end from now on, with their earlier records. */
@@ -129,6 +148,7 @@ public final class LiveQuery {
                 plan.batch().load(feed.nextBelow(checkpoint.getReadBelowList()));
                 progress.ifPresent(windows -> windows.add(Optional.empty()));
             }
+            progress.ifPresent(windows -> feed.countMissing(checkpoint.getReplayRecords() - windows.replayRecords()));
         }
 
         private void step() {
@@ -144,7 +164,7 @@ public final class LiveQuery {
                 if (!batch.isEmpty()) progress.get().add(Optional.of(found));
                 progress.get().close(feed, () -> emit(next));
             } else if (!batch.isEmpty()) emit(next);
-            found.add("been deleted before the query could read them", feed.takeDeleted());
+            found.add("been deleted or compacted away while the query still needed them", feed.takeDeleted());
             problems.addAll(found);
             next.setUnreadable(next.getUnreadable() + found.records());
             next.clearReadBelow()

@@ -62,13 +62,14 @@ final class WindowProgress {
         long[] oldest = {timeMax};
         duck.query(
                 "SELECT _partition, min(_offset), max(_offset), min(t), coalesce(max(t), -1), count(*) - count(t), count(*) FILTER (WHERE t < "
-                        + closed + ") FROM (SELECT _partition, _offset, CASE WHEN " + TIME + " <= " + timeMax + " THEN "
+                        + closed + "), count(t) FROM (SELECT _partition, _offset, CASE WHEN " + TIME + " <= " + timeMax
+                        + " THEN "
                         + TIME + " END AS t FROM " + batch + ") GROUP BY 1",
                 row -> {
                     int partition = row.getInt(1);
                     long newest = row.getLong(5);
                     watermark.observe(partition, newest < 0 ? Watermark.NONE : newest, now);
-                    if (newest >= 0) marks.add(partition, row.getLong(2), newest);
+                    if (newest >= 0) marks.add(partition, row.getLong(2), newest, row.getLong(8));
                     if (newest >= 0) oldest[0] = Math.min(oldest[0], row.getLong(4));
                     if (problems.isEmpty()) return;
                     problems.get()
@@ -97,8 +98,12 @@ final class WindowProgress {
         closed = closedNow;
     }
 
+    long replayRecords() {
+        return marks.records();
+    }
+
     void addTo(LiveCheckpoint.Builder checkpoint) {
-        checkpoint.clearReplayFrom().setClosedMicros(closed).setLate(late);
+        checkpoint.clearReplayFrom().setClosedMicros(closed).setLate(late).setReplayRecords(marks.records());
         for (int partition = 0; partition < checkpoint.getReadBelowCount(); partition++)
             checkpoint.addReplayFrom(marks.replayFrom(partition, checkpoint.getReadBelow(partition)));
         lateSpans.removeIf(span -> span.getBelow() <= checkpoint.getReplayFrom(span.getPartition()));

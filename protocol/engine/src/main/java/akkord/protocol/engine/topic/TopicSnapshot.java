@@ -11,6 +11,7 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.SqlNotice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -78,6 +79,11 @@ public final class TopicSnapshot {
 
     public String id() {
         return state.getColumns().getTopicId();
+    }
+
+    /** Empty unless the topic is compacted. */
+    public OptionalLong compactionLagMillis() {
+        return state.hasCompactionLagMs() ? OptionalLong.of(state.getCompactionLagMs()) : OptionalLong.empty();
     }
 
     /** The committed records, by partition. */

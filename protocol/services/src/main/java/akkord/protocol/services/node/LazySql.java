@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akkord.protocol.grpc.v1.Sql;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.sql.SqlContext;
 import akkord.protocol.services.sql.SqlService;
 import akkord.protocol.services.sql.process.EnginePool;
@@ -56,6 +57,7 @@ final class LazySql {
                 system,
                 context.metadata(),
                 context.leaders(),
+                new TopicConfigs(context.settings()),
                 context.security().authorizer(),
                 context.schemas(),
                 creation,

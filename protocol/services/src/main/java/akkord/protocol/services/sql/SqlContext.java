@@ -9,6 +9,7 @@ import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.topic.TopicCreation;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -23,6 +24,7 @@ public record SqlContext(
         ActorSystem<?> system,
         MetadataCache metadata,
         LocalLeaders leaders,
+        TopicConfigs configs,
         Authorizer authorizer,
         SchemaRegistry schemas,
         TopicCreation creation,

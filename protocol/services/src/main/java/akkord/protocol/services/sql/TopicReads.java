@@ -7,6 +7,7 @@ import akka.stream.Attributes;
 import akka.stream.StreamDetachedException;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.engine.CallResult;
@@ -153,6 +154,9 @@ final class TopicReads implements EngineCalls {
                 .toList();
         return new TopicCalls(caller).exactBounds(partitions).thenApply(bounds -> {
             TopicState.Builder state = TopicState.newBuilder().setName(name).setColumns(known);
+            TopicSettings settings = context.configs().of(topic);
+            if (settings.cleanupPolicy().compacts())
+                state.setCompactionLagMs(settings.compaction().minLagMillis());
             for (TopicPartition partition : partitions) {
                 TopicCalls.Bounds span = Objects.requireNonNull(bounds.get(partition));
                 state.addPartitions(OffsetSpan.newBuilder()

@@ -136,7 +136,8 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
                         .setStatement(statement.query().select())
                         .setTimeZone(request.getTimeZone())
                         .setDescribeOnly(true))
-                .setLive(statement.query().options());
+                .setLive(statement.query().options())
+                .setChecksReplay(true);
         LiveCheckpoint start = LiveCheckpoint.getDefaultInstance();
         for (FromEngine output : await(context.checking()
                 .apply(caller, run)
