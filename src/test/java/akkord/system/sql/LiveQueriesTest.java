@@ -221,6 +221,28 @@ class LiveQueriesTest {
         Rows.run(sql, "DROP LIVE QUERY stock_changes");
     }
 
+    @Test
+    void aNamedQueryAboveItsProduceQuotaWaits() throws Exception {
+        node.topic("scans", "{'n':1}");
+        node.limit("akkord-live-query", "producer_byte_rate", 1.0);
+        try {
+            Rows.run(sql, "CREATE LIVE QUERY pages AS SELECT repeat('x', 100000) AS page FROM scans");
+            awaitStatus("pages", "|pages|0|1|");
+
+            write("scans", "{'n':2}");
+            // Gives the named query as long as another live query takes to read the record.
+            Rows.run(
+                    sql,
+                    "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE WITH (start = 'earliest') SELECT n FROM scans WHERE n = 2; FETCH 1 FROM c; COMMIT");
+
+            assertThat(Rows.of(sql, "DESCRIBE LIVE QUERY pages").get(0)).contains("|pages|1|1|");
+        } finally {
+            node.limit("akkord-live-query", "producer_byte_rate", null);
+        }
+        awaitStatus("pages", "|pages|0|2|");
+        Rows.run(sql, "DROP LIVE QUERY pages");
+    }
+
     private void write(String topic, String... values) throws Exception {
         node.write(Stream.of(values)
                 .map(value -> ProducerRecord.of(topic, value.replace('\'', '"')))

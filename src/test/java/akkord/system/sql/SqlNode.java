@@ -18,8 +18,13 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AdminClient;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -89,6 +94,17 @@ final class SqlNode implements AutoCloseable {
             List<CompletableFuture<?>> written = new ArrayList<>();
             for (ProducerRecord record : records) written.add(producer.send(record));
             for (CompletableFuture<?> one : written) one.get();
+        }
+    }
+
+    /** @param bytesPerSecond null removes the quota */
+    void limit(String clientId, String quota, @Nullable Double bytesPerSecond) throws Exception {
+        ClientQuotaEntity entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, clientId));
+        try (var admin = AdminClient.create(Map.of("bootstrap.servers", process.kafkaServer()))) {
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                            entity, List.of(new ClientQuotaAlteration.Op(quota, bytesPerSecond)))))
+                    .all()
+                    .get();
         }
     }
 

@@ -59,6 +59,7 @@ final class LazySql {
                 context.leaders(),
                 new TopicConfigs(context.settings()),
                 context.security().authorizer(),
+                context.security().quotas(),
                 context.schemas(),
                 creation,
                 services,

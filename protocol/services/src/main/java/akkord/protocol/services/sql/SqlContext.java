@@ -2,6 +2,7 @@ package akkord.protocol.services.sql;
 
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.security.Authorizer;
 import akkord.protocol.security.Caller;
@@ -26,6 +27,7 @@ public record SqlContext(
         LocalLeaders leaders,
         TopicConfigs configs,
         Authorizer authorizer,
+        QuotaLedger quotas,
         SchemaRegistry schemas,
         TopicCreation creation,
         Function<Login, CallerServices> services,

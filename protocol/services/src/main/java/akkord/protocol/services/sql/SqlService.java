@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.security.Caller;
+import akkord.protocol.security.QuotaKind;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.sql.live.LiveContext;
@@ -82,6 +83,7 @@ public final class SqlService {
                 context.creation(),
                 settings,
                 context::rights,
+                (caller, bytes) -> context.quotas().use(caller, LIVE_CLIENT_ID, QuotaKind.PRODUCER_BYTE_RATE, bytes),
                 caller -> context.services().apply(Login.permanent(caller, LIVE_CLIENT_ID)),
                 (caller, statement) -> run(queries, caller, statement),
                 (caller, statement) -> run(namedPool, caller, statement)));

@@ -28,9 +28,17 @@ public record LiveContext(
         TopicCreation creation,
         SqlSettings settings,
         Function<Caller, Rights> rights,
+        ProduceQuota quota,
         Function<Caller, CallerServices> services,
         BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> checking,
         BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> running) {
+
+    /** Results are written with the node's rights, so the guard of the services does not count them. */
+    @FunctionalInterface
+    public interface ProduceQuota {
+        /** Returns for how many nanoseconds the owner is throttled. */
+        long use(Caller owner, long bytes);
+    }
 
     /** With the node's own rights. */
     CallerServices own() {

@@ -47,6 +47,9 @@ final class LiveRunner {
     private static final JsonFactory JSON = new JsonFactory();
     private static final long FIRST_BACKOFF_MILLIS = 250;
 
+    /** A quota that is raised or removed ends a pause within this time. */
+    private static final long QUOTA_CHECK_MILLIS = 1000;
+
     /** Leaves room below the usual largest batch, although JSON repeats the column names in each record. */
     private static final int REQUEST_BYTES = 256 << 10;
 
@@ -75,8 +78,7 @@ final class LiveRunner {
                     LOG.info("the live query {} was interrupted: {}", name, message);
                 error = String.valueOf(message);
             }
-            // Nothing counts the latch down: only an interrupt ends the pause early.
-            new CountDownLatch(1).await(backoffMillis, TimeUnit.MILLISECONDS);
+            pause(backoffMillis);
             backoffMillis = Math.min(
                     2 * backoffMillis,
                     context.settings().live().retryBackoffMax().toMillis());
@@ -97,6 +99,7 @@ final class LiveRunner {
                                 ? stored.getCheckpoint()
                                 : definition.getStart());
         commit(writer, status.setError(error));
+        awaitQuota(definition);
         RunStatement.Builder statement = RunStatement.newBuilder()
                 .setRequest(SqlRequest.newBuilder()
                         .setStatement(definition.getSelect())
@@ -135,8 +138,23 @@ final class LiveRunner {
                 commit(writer, status.setCheckpoint(output.getCheckpoint()));
                 backoffMillis = FIRST_BACKOFF_MILLIS;
                 error = "";
+                awaitQuota(definition);
             }
         }
+    }
+
+    /** Called between transactions, since an open one would hold back its readers and time out. */
+    private void awaitQuota(LiveDefinition definition) throws InterruptedException {
+        while (true) {
+            long nanos = context.quota().use(owner(definition), 0);
+            if (nanos <= 0) return;
+            pause(Math.min(QUOTA_CHECK_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanos) + 1));
+        }
+    }
+
+    /** Nothing counts the latch down: only an interrupt ends the pause early. */
+    private static void pause(long millis) throws InterruptedException {
+        new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
     }
 
     private void commit(LiveStore.Writer writer, LiveStatus.Builder status) throws InterruptedException {
@@ -150,6 +168,7 @@ final class LiveRunner {
         int key = keyIndex(definition.getKeyColumn(), columns);
         ProduceRequest.Builder request = ProduceRequest.newBuilder().setTopic(definition.getOutputTopic());
         long bytes = 0;
+        long total = 0;
         for (SqlRow row : rows) {
             NewRecord.Builder record = NewRecord.newBuilder().setValue(json(columns, row));
             if (key >= 0 && row.getValues(key).hasText())
@@ -160,9 +179,11 @@ final class LiveRunner {
                 bytes = 0;
             }
             request.addRecords(record);
+            total += record.getValue().size() + record.getKey().size();
             bytes += record.getValue().size() + record.getKey().size();
         }
         writer.write(request);
+        context.quota().use(owner(definition), total);
     }
 
     /** -1 if the records have no key. */
