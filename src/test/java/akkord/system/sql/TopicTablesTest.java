@@ -2,14 +2,18 @@ package akkord.system.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.client.Admin;
 import akkord.client.ProducerRecord;
 import akkord.client.TransactionalProducer;
+import akkord.system.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -161,9 +165,9 @@ class TopicTablesTest {
             producer.commit();
             producer.send(ProducerRecord.of("ledger", "{\"n\":4000}")).get();
 
-            akkord.system.Eventually.holds("the commit is visible", java.time.Duration.ofSeconds(60), () -> Rows.of(
-                            sql, "SELECT sum(n) FROM ledger")
-                    .equals(List.of("301")));
+            Eventually.holds(
+                    "the commit is visible", Duration.ofSeconds(60), () -> Rows.of(sql, "SELECT sum(n) FROM ledger")
+                            .equals(List.of("301")));
             assertThat(Rows.error(sql, "SELECT aborted FROM ledger").getSQLState())
                     .isEqualTo("42703");
         }
@@ -182,6 +186,35 @@ class TopicTablesTest {
         assertThat(Rows.of(sql, "SELECT _key, p FROM latest.prices")).containsExactly("a|3");
         assertThat(Rows.of(sql, "SELECT p FROM latest.prices WHERE _key = 'a' AND _offset = 0"))
                 .isEmpty();
+    }
+
+    /** The quota stops the statement in the first partition, until compaction has removed its record of the second. */
+    @Test
+    void theLatestViewKeepsAKeyThatIsCompactedWhileTheStatementRuns() throws Exception {
+        try (Admin admin = node.client.admin()) {
+            admin.createTopic(
+                    "rates",
+                    2,
+                    0,
+                    Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
+        }
+        ProducerRecord rate = ProducerRecord.of("rates", "{}").withKey("b").withPartition(1);
+        node.write(List.of(
+                ProducerRecord.of("rates", "x".repeat(100_000)).withKey("a").withPartition(0), rate));
+        assertThat(Rows.of(sql, "SELECT count(*) FROM rates")).containsExactly("2");
+        node.limit("slow", "consumer_byte_rate", 100.0);
+
+        try (Connection slow = node.connect("ApplicationName=slow")) {
+            Rows.run(slow, "BEGIN; DECLARE c CURSOR FOR SELECT _key FROM latest.rates ORDER BY 1");
+            Eventually.holds("the first record of b is compacted away", Duration.ofSeconds(90), () -> {
+                node.write(List.of(rate));
+                return Rows.of(sql, "SELECT _key FROM rates WHERE _partition = 1 AND _offset = 0")
+                        .isEmpty();
+            });
+            node.limit("slow", "consumer_byte_rate", null);
+
+            assertThat(Rows.of(slow, "FETCH ALL FROM c")).containsExactly("a", "b");
+        }
     }
 
     /** Every record but the wanted ones is bad, so the count of bad records shows how many were read. */

@@ -107,7 +107,7 @@ public final class Planner {
     private String select(TableReference reference, ReadRange range) {
         TopicSnapshot topic = topic(reference.name());
         TopicTable table = topic.table(range);
-        String scan = duck.register(topic.rows(table, range));
+        String scan = duck.register(reference.isLatest() ? topic.latestRows(table, range) : topic.rows(table, range));
         String rows = reference.isLatest() ? TopicTable.latest(table.select(scan, column -> true)) : table.select(scan);
         if (!reference.isWindow()) return rows;
         WindowCall window = WindowCall.of(duck, reference);

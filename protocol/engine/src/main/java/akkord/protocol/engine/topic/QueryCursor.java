@@ -27,6 +27,7 @@ final class QueryCursor implements RecordCursor {
     private final String topic;
     private final List<Span> spans;
     private final ReadRange range;
+    private final boolean readsTail;
     private final Progress progress;
     private final Problems problems;
     private Iterator<FoundRecord> records = Collections.emptyIterator();
@@ -35,13 +36,26 @@ final class QueryCursor implements RecordCursor {
     private long position;
     private long recordsLeft;
 
-    /** @param spans the offsets to read, by partition */
+    /** Whether the open query reads beyond the partition's span. */
+    private boolean isInTail;
+
+    /**
+     * @param spans the offsets to read, by partition
+     * @param readsTail whether each partition is then also read up to the end that it has by that time
+     */
     QueryCursor(
-            SessionLink link, String topic, List<Span> spans, ReadRange range, Progress progress, Problems problems) {
+            SessionLink link,
+            String topic,
+            List<Span> spans,
+            ReadRange range,
+            boolean readsTail,
+            Progress progress,
+            Problems problems) {
         this.link = link;
         this.topic = topic;
         this.spans = spans;
         this.range = range;
+        this.readsTail = readsTail;
         this.progress = progress;
         this.problems = problems;
         recordsLeft = range.timesMillis().isEmpty() ? 0 : range.recordsMax();
@@ -50,7 +64,7 @@ final class QueryCursor implements RecordCursor {
 
     @Override
     public @Nullable FetchedRecord next() {
-        if (recordsLeft == 0) return null;
+        if (recordsLeft == 0 || partition >= spans.size()) return null;
         while (!records.hasNext()) {
             if (query == NONE && !openNextPartition()) return null;
             receive();
@@ -71,14 +85,16 @@ final class QueryCursor implements RecordCursor {
     }
 
     private boolean openNextPartition() {
-        do if (++partition >= spans.size()) return false;
-        while (spans.get(partition).isEmpty());
-        Span span = spans.get(partition);
+        isInTail = readsTail && !isInTail && partition >= 0;
+        if (!isInTail)
+            do if (++partition >= spans.size()) return false;
+            while (spans.get(partition).isEmpty());
+        Span span = isInTail ? new Span(spans.get(partition).below(), Long.MAX_VALUE) : spans.get(partition);
         QueryRequest.Builder request = QueryRequest.newBuilder()
                 .addTopics(QueriedTopic.newBuilder().setName(topic).addPartitions(partition))
                 .setFromOffset(span.from())
                 .setBelowOffset(span.below())
-                .setBelowIsCommitted(true)
+                .setBelowIsCommitted(!isInTail)
                 .setMaxRecords(recordsLeft);
         if (range.timesMillis().from() != Long.MIN_VALUE)
             request.setSinceMs(range.timesMillis().from());
@@ -108,7 +124,7 @@ final class QueryCursor implements RecordCursor {
     }
 
     private void advanceTo(long offset) {
-        progress.done(Math.max(0, offset - position));
+        if (!isInTail) progress.done(Math.max(0, offset - position));
         position = Math.max(position, offset);
     }
 }

@@ -123,6 +123,18 @@ public final class TopicSnapshot {
     }
 
     public RowSource rows(TopicTable table, ReadRange wanted) {
+        return rows(table, wanted, false);
+    }
+
+    /**
+     * For the last record of each key. Compaction may remove a key's last record of this snapshot, if a newer one has come meanwhile,
+     * so a compacted topic is read beyond the snapshot.
+     */
+    public RowSource latestRows(TopicTable table, ReadRange wanted) {
+        return rows(table, wanted, state.hasCompactionLagMs());
+    }
+
+    private RowSource rows(TopicTable table, ReadRange wanted, boolean readsTail) {
         ReadRange range = lookedUp(wanted);
         List<Span> part = within(spans(), range);
         long estimate = range.key().isPresent() ? 1 : Math.min(range.recordsMax(), count(part));
@@ -130,7 +142,7 @@ public final class TopicSnapshot {
                 table,
                 decoder,
                 estimate,
-                counted -> new QueryCursor(link, name(), part, range, scans, counted),
+                counted -> new QueryCursor(link, name(), part, range, readsTail, scans, counted),
                 this::newProblems);
     }
 
@@ -191,7 +203,8 @@ public final class TopicSnapshot {
     }
 
     private void survey(List<Span> part, ReadRange range) {
-        try (RecordCursor records = new QueryCursor(link, name(), part, range, discovery, new Problems(name()))) {
+        try (RecordCursor records =
+                new QueryCursor(link, name(), part, range, false, discovery, new Problems(name()))) {
             for (FetchedRecord record = records.next(); record != null; record = records.next()) survey.add(record);
         }
     }
