@@ -297,6 +297,9 @@ class TopicTablesTest {
                             .getSQLState())
                     .as(function)
                     .isEqualTo("42501");
+        assertThat(Rows.error(sql, "SELECT system.main.current_setting('temp_directory')")
+                        .getSQLState())
+                .isEqualTo("42501");
         for (String table : List.of(
                 "'" + file + "'",
                 "duckdb_tables",

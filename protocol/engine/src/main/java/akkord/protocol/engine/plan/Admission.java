@@ -70,10 +70,20 @@ final class Admission {
                         SqlState.FEATURE_NOT_SUPPORTED, "the arguments of " + function + " cannot have a subquery");
         }
         Trees.all(query, node -> node.has("class")).forEach(Admission::checkUnquotedNames);
-        for (JsonNode call : Trees.all(query, node -> REFUSED_FUNCTIONS.contains(Trees.functionName(node))))
+        for (JsonNode call : Trees.all(query, Admission::isRefused))
             throw new SqlFailure(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "the function \"" + Trees.functionName(call) + "\" is not available");
+    }
+
+    /** A qualified name reaches DuckDB's own {@code current_setting}, which shows paths, past the macro of that name. */
+    private static boolean isRefused(JsonNode call) {
+        String function = Trees.functionName(call);
+        boolean isQualified =
+                !(call.path("catalog").asText() + call.path("schema").asText()).isEmpty();
+        return REFUSED_FUNCTIONS.contains(function)
+                || function.startsWith("__internal")
+                || (isQualified && function.equals("current_setting"));
     }
 
     /** DuckDB prints the names of window functions, operators and parameters without quotes, so a quoted one would be run as SQL. */
