@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class QueryCursor implements RecordCursor {
 
     private static final int NONE = 0;
+    private static final int RESPONSE_BYTES = 512 << 10;
 
     private final SessionLink link;
     private final String topic;
@@ -95,7 +96,8 @@ final class QueryCursor implements RecordCursor {
                 .setFromOffset(span.from())
                 .setBelowOffset(span.below())
                 .setBelowIsCommitted(!isInTail)
-                .setMaxRecords(recordsLeft);
+                .setMaxRecords(recordsLeft)
+                .setResponseBytes(RESPONSE_BYTES);
         if (range.timesMillis().from() != Long.MIN_VALUE)
             request.setSinceMs(range.timesMillis().from());
         if (range.timesMillis().below() != Long.MAX_VALUE)

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalQuery {
 
+    private static final int RESPONSE_BYTES_MAX = 1 << 20;
+
     private final QueryContext context;
     private final SpareTime spareTime;
     private final TopicPartition partition;
@@ -87,7 +89,7 @@ final class LocalQuery {
         return CompletableFuture.supplyAsync(
                         () -> {
                             LocalPartition local = context.leaders().partition(partition);
-                            SearchStep step = new SearchStep(context.settings().answerBytes(), left);
+                            SearchStep step = new SearchStep(responseBytes(), left);
                             long until = System.nanoTime()
                                     + context.settings().tellEvery().toNanos();
                             return LogAnswer.whenReady(local, () -> step(local, step, until), context.readers());
@@ -98,6 +100,13 @@ final class LocalQuery {
                     QueryResponse answer = read.orRefuse(partition);
                     return Optional.of(Pair.create(answer.getProgress(0).getEnd(), answer));
                 });
+    }
+
+    /** Each step reads its first batch anew, so small responses are costly when most records match. */
+    private int responseBytes() {
+        long asked = Integer.toUnsignedLong(request.getResponseBytes());
+        if (asked == 0 || request.getNewestFirst()) return context.settings().answerBytes();
+        return (int) Math.min(asked, RESPONSE_BYTES_MAX);
     }
 
     /** Is called again with the same {@code step} when records that it needed have arrived from the object store. */
