@@ -178,6 +178,7 @@ public final class LiveQuery {
             // moved.
             if (isReportDue || checkpoint.getRows() > sent.getRows())
                 link.send(FromEngine.newBuilder().setCheckpoint(sent = checkpoint));
+            progress.ifPresent(WindowProgress::dropClosed);
         }
 
         private void emit(LiveCheckpoint.Builder next) {

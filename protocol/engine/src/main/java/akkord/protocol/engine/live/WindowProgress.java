@@ -34,6 +34,7 @@ final class WindowProgress {
     private final List<LateSpan> lateSpans;
     private long closed;
     private long late;
+    private boolean keepsClosedWindows;
 
     WindowProgress(DuckSession duck, LiveWindows windows, String batch, LiveOptions options, LiveCheckpoint from) {
         this.duck = duck;
@@ -93,9 +94,15 @@ final class WindowProgress {
         if (!marks.isEmpty()) {
             windows.showDue(closed, closedNow);
             emit.run();
-            marks.forgetBefore(windows.keepOpen(closedNow));
+            keepsClosedWindows = true;
         }
         closed = closedNow;
+    }
+
+    /** Takes as long as a result does, so call it after the result's checkpoint has left. */
+    void dropClosed() {
+        if (keepsClosedWindows) marks.forgetBefore(windows.keepOpen(closed));
+        keepsClosedWindows = false;
     }
 
     long replayRecords() {
