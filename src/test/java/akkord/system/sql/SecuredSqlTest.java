@@ -228,7 +228,7 @@ class SecuredSqlTest {
     @Order(Integer.MAX_VALUE)
     void noProcessAndNoFileOutlivesAKilledNode() throws Exception {
         try (Connection sql = clerk()) {
-            // The sort must also fit into a process whose heap has grown.
+            // The memory that these statements leave in use must not count against the sort.
             for (int i = 0; i < 3; i++)
                 assertThat(Rows.error(sql, "SELECT repeat('x', 30000000)").getMessage())
                         .contains("akkord.sql.row-size-max");

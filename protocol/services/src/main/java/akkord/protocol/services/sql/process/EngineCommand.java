@@ -46,10 +46,12 @@ public record EngineCommand(SqlSettings settings, int niceness, String version) 
         return process;
     }
 
-    /**
-     * DuckDB manages two fifths of the process's memory, and a sort takes a fifth more than DuckDB counts. The heap may have grown to
-     * its quarter in an earlier statement, and the JVM itself needs about 100 MiB.
-     */
+    /** A process that has more between two statements is replaced. A new one has about 100 MiB. */
+    long leftOverBytesMax() {
+        return settings.memoryBytesMax() / 5 * 2;
+    }
+
+    /** DuckDB manages two fifths of the process's memory. A sort takes a fifth more than DuckDB counts, and the JVM has the rest. */
     EngineSetup setup(Path folder) {
         return EngineSetup.newBuilder()
                 .setFolder(folder.toString())

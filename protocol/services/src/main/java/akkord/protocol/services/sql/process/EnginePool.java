@@ -74,9 +74,11 @@ public final class EnginePool {
     }
 
     synchronized void release(EngineProcess process) {
-        for (Slot slot : slots)
-            if (slot.process.equals(process) && --slot.statements == 0)
-                slot.idleTimer = schedule(command.settings().idleMax(), () -> endIfIdle(slot));
+        for (Slot slot : slots) {
+            if (!slot.process.equals(process) || --slot.statements > 0) continue;
+            if (process.isBloated()) endIfIdle(slot);
+            else slot.idleTimer = schedule(command.settings().idleMax(), () -> endIfIdle(slot));
+        }
         serveWaiting();
     }
 

@@ -96,6 +96,11 @@ public final class EngineProcess {
         return end == null;
     }
 
+    /** Whether earlier statements have left so much memory in use that the next one might be killed for it. */
+    synchronized boolean isBloated() {
+        return process != null && residentBytes(process) > command.leftOverBytesMax();
+    }
+
     /** Completes when the process is gone and its folder is deleted. */
     CompletableFuture<Void> ended() {
         return ended;
@@ -179,7 +184,6 @@ public final class EngineProcess {
     }
 
     private void write(Process started) {
-        Path status = Path.of("/proc", Long.toString(started.pid()), "status");
         long watchedNanos = System.nanoTime();
         try (DataOutputStream out = new DataOutputStream(started.getOutputStream())) {
             while (isAlive()) {
@@ -192,7 +196,7 @@ public final class EngineProcess {
                 }
                 if (System.nanoTime() - watchedNanos < TimeUnit.MILLISECONDS.toNanos(BUSY_WATCH_MILLIS)) continue;
                 watchedNanos = System.nanoTime();
-                if (residentBytes(status) > command.settings().memoryBytesMax()) kill(outOfMemory());
+                if (residentBytes(started) > command.settings().memoryBytesMax()) kill(outOfMemory());
             }
         } catch (IOException | InterruptedException broken) {
             // The reading thread reports the end of the process.
@@ -208,7 +212,8 @@ public final class EngineProcess {
      * Without the pages of mapped libraries, which a statement does not control. 0 on systems without {@code /proc}, where only DuckDB's
      * own limit and that of the heap apply.
      */
-    private static long residentBytes(Path status) {
+    private static long residentBytes(Process started) {
+        Path status = Path.of("/proc", Long.toString(started.pid()), "status");
         try {
             long kibibytes = 0;
             for (String line : Files.readAllLines(status)) {
