@@ -136,6 +136,32 @@ class TopicTablesTest {
     }
 
     @Test
+    void aStringThatBreaksItsSchemasFormatIsCounted(@TempDir Path folder) throws Exception {
+        String schema =
+                "{'type':'object','properties':{'at':{'type':'string','format':'date-time'},'id':{'type':'string','format':'uuid'}}}";
+        Path file = Files.writeString(folder.resolve("visit.json"), schema.replace('\'', '"'));
+        node.process
+                .run("schema", "register", "arrivals-value", file.toString())
+                .succeeded();
+        node.create("arrivals", 1);
+        String values =
+                "{'at':'2026-03-01T12:00:00+01:00','id':'123e4567-e89b-12d3-a456-426614174000'}\n{'at':'yesterday','id':'7'}\n";
+        node.process
+                .run(
+                        values.replace('\'', '"').getBytes(java.nio.charset.StandardCharsets.UTF_8),
+                        "produce",
+                        "arrivals",
+                        "--value-schema=arrivals-value")
+                .succeeded();
+
+        assertThat(Rows.of(sql, "SELECT at, id FROM arrivals"))
+                .containsExactly("2026-03-01 11:00:00+00|123e4567-e89b-12d3-a456-426614174000", "null|null");
+        assertThat(Rows.warnings(sql, "SELECT at, id FROM arrivals"))
+                .hasSize(2)
+                .allMatch(notice -> notice.contains("offset 1"));
+    }
+
+    @Test
     void windowsIncludeTheirStartAndHideFieldsOfTheirNames() throws Exception {
         node.topic(
                 "steps",

@@ -1,7 +1,10 @@
 package akkord.protocol.engine.topic;
 
 import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.duckdb.DuckDBColumnType;
 
 /**
@@ -28,6 +31,11 @@ public record FieldType(Kind kind, String sql, int scale) {
             "TIME", formatted("TIME"),
             "TIMESTAMP", formatted("TIMESTAMP WITH TIME ZONE"),
             "LOCAL_TIMESTAMP", formatted("TIMESTAMP"));
+
+    private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    /** Excludes what Java parses and DuckDB does not: years with a sign, letters in lower case, names of zones. */
+    private static final Pattern TIME_CHARACTERS = Pattern.compile("\\d[-+:. TZ\\d]*");
 
     /** How values are taken from JSON and passed to DuckDB. */
     public enum Kind {
@@ -69,8 +77,27 @@ public record FieldType(Kind kind, String sql, int scale) {
         return new FieldType(Kind.FORMATTED, sql, 0);
     }
 
+    /** For {@link Kind#FORMATTED}. JSON Schema's formats and Avro's UUIDs are only annotations, so a value may be any string. */
+    boolean isWellFormed(String text) {
+        if (sql.equals("BLOB")) return true;
+        if (sql.equals("UUID")) return UUID.matcher(text).matches();
+        if (!TIME_CHARACTERS.matcher(text).matches()) return false;
+        DateTimeFormatter format =
+                switch (sql) {
+                    case "DATE" -> DateTimeFormatter.ISO_LOCAL_DATE;
+                    case "TIME" -> DateTimeFormatter.ISO_LOCAL_TIME;
+                    default -> DateTimeFormatter.ISO_DATE_TIME;
+                };
+        try {
+            format.parse(text.replace(' ', 'T'));
+            return true;
+        } catch (DateTimeParseException malformed) {
+            return false;
+        }
+    }
+
     String expression(String source) {
         if (sql.equals("BLOB")) return "from_base64(" + source + ")";
-        return "CAST(" + source + " AS " + sql + ")";
+        return (kind == Kind.FORMATTED ? "TRY_CAST(" : "CAST(") + source + " AS " + sql + ")";
     }
 }

@@ -60,6 +60,7 @@ final class FieldVector {
             case FORMATTED ->
                 token == JsonToken.VALUE_STRING
                         && isDecoded
+                        && type.isWellFormed(value.getText())
                         && set(row, value.getText().getBytes(UTF_8));
             case DECIMAL -> token.isNumeric() && setDecimal(row, value);
             case TEXT -> {
