@@ -27,6 +27,10 @@ final class Admission {
     private static final Set<String> REFUSED_FUNCTIONS =
             Set.of("json_serialize_plan", "write_log", "getenv", "akkord_count", "current_query");
 
+    /** These take a value for DuckDB's internal state. A crafted one could corrupt a process that live queries of several users share. */
+    private static final Pattern INTERNAL_FUNCTIONS = Pattern.compile(
+            "__internal.*|to_aggregate_state|finalize|combine|combine_aggr|variant_bytes_to_variant|index_key");
+
     private static final Set<String> WRITING = Set.of(
             "insert", "update", "delete", "merge", "truncate", "create", "drop", "alter", "grant", "revoke", "copy");
 
@@ -82,7 +86,7 @@ final class Admission {
         boolean isQualified =
                 !(call.path("catalog").asText() + call.path("schema").asText()).isEmpty();
         return REFUSED_FUNCTIONS.contains(function)
-                || function.startsWith("__internal")
+                || INTERNAL_FUNCTIONS.matcher(function).matches()
                 || (isQualified && function.equals("current_setting"));
     }
 
