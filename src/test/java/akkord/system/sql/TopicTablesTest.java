@@ -225,12 +225,16 @@ class TopicTablesTest {
                     Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
         }
         ProducerRecord rate = ProducerRecord.of("rates", "{}").withKey("b").withPartition(1);
-        node.write(List.of(
-                ProducerRecord.of("rates", "x".repeat(100_000)).withKey("a").withPartition(0), rate));
-        assertThat(Rows.of(sql, "SELECT count(*) FROM rates")).containsExactly("2");
+        // More than the responses that are read ahead.
+        for (int i = 0; i < 6; i++)
+            node.write(List.of(ProducerRecord.of("rates", "x".repeat(600_000))
+                    .withKey("a" + i)
+                    .withPartition(0)));
+        node.write(List.of(rate));
+        assertThat(Rows.of(sql, "SELECT count(*) FROM rates")).containsExactly("7");
         node.limit("slow", "consumer_byte_rate", 100.0);
 
-        try (Connection slow = node.connect("ApplicationName=slow")) {
+        try (Connection slow = node.connect("ApplicationName=slow&assumeMinServerVersion=15")) {
             Rows.run(slow, "BEGIN; DECLARE c CURSOR FOR SELECT _key FROM latest.rates ORDER BY 1");
             Eventually.holds("the first record of b is compacted away", Duration.ofSeconds(90), () -> {
                 node.write(List.of(rate));
@@ -239,7 +243,7 @@ class TopicTablesTest {
             });
             node.limit("slow", "consumer_byte_rate", null);
 
-            assertThat(Rows.of(slow, "FETCH ALL FROM c")).containsExactly("a", "b");
+            assertThat(Rows.of(slow, "FETCH ALL FROM c")).hasSize(7).endsWith("b");
         }
     }
 
