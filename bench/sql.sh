@@ -6,7 +6,9 @@ SQL_RATE="${SQL_RATE:-50000}"
 
 sql_cpu_seconds() {
   local pid
-  for pid in "$NODE" $(cat /proc/"$NODE"/task/*/children); do cpu_seconds "$pid"; done | awk '{ sum += $1 } END { print sum }'
+  # With the processes that have ended, whose time the node's entry holds.
+  for pid in "$NODE" $(cat /proc/"$NODE"/task/*/children 2>/dev/null); do cat "/proc/$pid/stat"; done |
+    awk -v hz="$(getconf CLK_TCK)" '{ sub(/.*\) /, ""); sum += $12 + $13 + $14 + $15 } END { print sum / hz }'
 }
 
 sql_run() { "$HOME_OF_AKKORD/bin/akkord" sql --server "127.0.0.1:$GRPC_PORT" --output csv "$1" | tail -n 1; }
@@ -27,7 +29,7 @@ sql() {
     STARTED+=("$example")
     await_line "$example" active_users.: "$WORK/example.log"
     sleep $((SQL_SECONDS / 2))
-    first="$(sql_run 'SELECT count(*) FROM shop_figures')" # also keeps the idle process from ending while it is counted
+    first="$(sql_run 'SELECT count(*) FROM shop_figures')"
     before="$(sql_cpu_seconds)"
     sleep "$SQL_SECONDS"
     awk -v a="$before" -v b="$(sql_cpu_seconds)" -v s="$SQL_SECONDS" 'BEGIN { printf "%.2f\n", (b - a) / s }' >>"$WORK/sql-live"
