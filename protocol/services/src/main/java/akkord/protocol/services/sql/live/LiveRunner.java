@@ -99,7 +99,7 @@ final class LiveRunner {
                                 ? stored.getCheckpoint()
                                 : definition.getStart());
         commit(writer, status.setError(error));
-        awaitQuota(definition);
+        awaitQuota(writer, definition, status);
         RunStatement.Builder statement = RunStatement.newBuilder()
                 .setRequest(SqlRequest.newBuilder()
                         .setStatement(definition.getSelect())
@@ -138,17 +138,20 @@ final class LiveRunner {
                 commit(writer, status.setCheckpoint(output.getCheckpoint()));
                 backoffMillis = FIRST_BACKOFF_MILLIS;
                 error = "";
-                awaitQuota(definition);
+                awaitQuota(writer, definition, status);
             }
         }
     }
 
     /** Called between transactions, since an open one would hold back its readers and time out. */
-    private void awaitQuota(LiveDefinition definition) throws InterruptedException {
+    private void awaitQuota(LiveStore.Writer writer, LiveDefinition definition, LiveStatus.Builder status)
+            throws InterruptedException {
         while (true) {
-            long nanos = context.quota().use(owner(definition), 0);
-            if (nanos <= 0) return;
-            pause(Math.min(QUOTA_CHECK_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanos) + 1));
+            long millis = TimeUnit.NANOSECONDS.toMillis(context.quota().use(owner(definition), 0));
+            if (millis <= 0) return;
+            pause(Math.min(QUOTA_CHECK_MILLIS, millis));
+            // Fails if the query was paused, dropped or moved meanwhile.
+            if (millis > QUOTA_CHECK_MILLIS) commit(writer, status);
         }
     }
 
