@@ -2,14 +2,18 @@ package akkord.system.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.client.Admin;
 import akkord.client.ProducerRecord;
 import akkord.client.TransactionalProducer;
+import akkord.system.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +136,32 @@ class TopicTablesTest {
     }
 
     @Test
+    void aStringThatBreaksItsSchemasFormatIsCounted(@TempDir Path folder) throws Exception {
+        String schema =
+                "{'type':'object','properties':{'at':{'type':'string','format':'date-time'},'id':{'type':'string','format':'uuid'}}}";
+        Path file = Files.writeString(folder.resolve("visit.json"), schema.replace('\'', '"'));
+        node.process
+                .run("schema", "register", "arrivals-value", file.toString())
+                .succeeded();
+        node.create("arrivals", 1);
+        String values =
+                "{'at':'2026-03-01T12:00:00+01:00','id':'123e4567-e89b-12d3-a456-426614174000'}\n{'at':'yesterday','id':'7'}\n";
+        node.process
+                .run(
+                        values.replace('\'', '"').getBytes(java.nio.charset.StandardCharsets.UTF_8),
+                        "produce",
+                        "arrivals",
+                        "--value-schema=arrivals-value")
+                .succeeded();
+
+        assertThat(Rows.of(sql, "SELECT at, id FROM arrivals"))
+                .containsExactly("2026-03-01 11:00:00+00|123e4567-e89b-12d3-a456-426614174000", "null|null");
+        assertThat(Rows.warnings(sql, "SELECT at, id FROM arrivals"))
+                .hasSize(2)
+                .allMatch(notice -> notice.contains("offset 1"));
+    }
+
+    @Test
     void windowsIncludeTheirStartAndHideFieldsOfTheirNames() throws Exception {
         node.topic(
                 "steps",
@@ -161,9 +191,9 @@ class TopicTablesTest {
             producer.commit();
             producer.send(ProducerRecord.of("ledger", "{\"n\":4000}")).get();
 
-            akkord.system.Eventually.holds("the commit is visible", java.time.Duration.ofSeconds(60), () -> Rows.of(
-                            sql, "SELECT sum(n) FROM ledger")
-                    .equals(List.of("301")));
+            Eventually.holds(
+                    "the commit is visible", Duration.ofSeconds(60), () -> Rows.of(sql, "SELECT sum(n) FROM ledger")
+                            .equals(List.of("301")));
             assertThat(Rows.error(sql, "SELECT aborted FROM ledger").getSQLState())
                     .isEqualTo("42703");
         }
@@ -182,6 +212,39 @@ class TopicTablesTest {
         assertThat(Rows.of(sql, "SELECT _key, p FROM latest.prices")).containsExactly("a|3");
         assertThat(Rows.of(sql, "SELECT p FROM latest.prices WHERE _key = 'a' AND _offset = 0"))
                 .isEmpty();
+    }
+
+    /** The quota stops the statement in the first partition, until compaction has removed its record of the second. */
+    @Test
+    void theLatestViewKeepsAKeyThatIsCompactedWhileTheStatementRuns() throws Exception {
+        try (Admin admin = node.client.admin()) {
+            admin.createTopic(
+                    "rates",
+                    2,
+                    0,
+                    Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
+        }
+        ProducerRecord rate = ProducerRecord.of("rates", "{}").withKey("b").withPartition(1);
+        // More than the responses that are read ahead.
+        for (int i = 0; i < 6; i++)
+            node.write(List.of(ProducerRecord.of("rates", "x".repeat(600_000))
+                    .withKey("a" + i)
+                    .withPartition(0)));
+        node.write(List.of(rate));
+        assertThat(Rows.of(sql, "SELECT count(*) FROM rates")).containsExactly("7");
+        node.limit("slow", "consumer_byte_rate", 100.0);
+
+        try (Connection slow = node.connect("ApplicationName=slow&assumeMinServerVersion=15")) {
+            Rows.run(slow, "BEGIN; DECLARE c CURSOR FOR SELECT _key FROM latest.rates ORDER BY 1");
+            Eventually.holds("the first record of b is compacted away", Duration.ofSeconds(90), () -> {
+                node.write(List.of(rate));
+                return Rows.of(sql, "SELECT _key FROM rates WHERE _partition = 1 AND _offset = 0")
+                        .isEmpty();
+            });
+            node.limit("slow", "consumer_byte_rate", null);
+
+            assertThat(Rows.of(slow, "FETCH ALL FROM c")).hasSize(7).endsWith("b");
+        }
     }
 
     /** Every record but the wanted ones is bad, so the count of bad records shows how many were read. */
@@ -264,6 +327,9 @@ class TopicTablesTest {
                             .getSQLState())
                     .as(function)
                     .isEqualTo("42501");
+        assertThat(Rows.error(sql, "SELECT system.main.current_setting('temp_directory')")
+                        .getSQLState())
+                .isEqualTo("42501");
         for (String table : List.of(
                 "'" + file + "'",
                 "duckdb_tables",

@@ -27,6 +27,10 @@ final class Admission {
     private static final Set<String> REFUSED_FUNCTIONS =
             Set.of("json_serialize_plan", "write_log", "getenv", "akkord_count", "current_query");
 
+    /** These take a value for DuckDB's internal state. A crafted one could corrupt a process that live queries of several users share. */
+    private static final Pattern INTERNAL_FUNCTIONS = Pattern.compile(
+            "__internal.*|to_aggregate_state|finalize|combine|combine_aggr|variant_bytes_to_variant|index_key");
+
     private static final Set<String> WRITING = Set.of(
             "insert", "update", "delete", "merge", "truncate", "create", "drop", "alter", "grant", "revoke", "copy");
 
@@ -70,10 +74,20 @@ final class Admission {
                         SqlState.FEATURE_NOT_SUPPORTED, "the arguments of " + function + " cannot have a subquery");
         }
         Trees.all(query, node -> node.has("class")).forEach(Admission::checkUnquotedNames);
-        for (JsonNode call : Trees.all(query, node -> REFUSED_FUNCTIONS.contains(Trees.functionName(node))))
+        for (JsonNode call : Trees.all(query, Admission::isRefused))
             throw new SqlFailure(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "the function \"" + Trees.functionName(call) + "\" is not available");
+    }
+
+    /** A qualified name reaches DuckDB's own {@code current_setting}, which shows paths, past the macro of that name. */
+    private static boolean isRefused(JsonNode call) {
+        String function = Trees.functionName(call);
+        boolean isQualified =
+                !(call.path("catalog").asText() + call.path("schema").asText()).isEmpty();
+        return REFUSED_FUNCTIONS.contains(function)
+                || INTERNAL_FUNCTIONS.matcher(function).matches()
+                || (isQualified && function.equals("current_setting"));
     }
 
     /** DuckDB prints the names of window functions, operators and parameters without quotes, so a quoted one would be run as SQL. */

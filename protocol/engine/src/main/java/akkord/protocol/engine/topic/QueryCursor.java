@@ -22,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class QueryCursor implements RecordCursor {
 
     private static final int NONE = 0;
+    private static final int RESPONSE_BYTES = 512 << 10;
 
     private final SessionLink link;
     private final String topic;
     private final List<Span> spans;
     private final ReadRange range;
+    private final boolean readsTail;
     private final Progress progress;
     private final Problems problems;
     private Iterator<FoundRecord> records = Collections.emptyIterator();
@@ -35,13 +37,26 @@ final class QueryCursor implements RecordCursor {
     private long position;
     private long recordsLeft;
 
-    /** @param spans the offsets to read, by partition */
+    /** Whether the open query reads beyond the partition's span. */
+    private boolean isInTail;
+
+    /**
+     * @param spans the offsets to read, by partition
+     * @param readsTail whether each partition is then also read up to the end that it has by that time
+     */
     QueryCursor(
-            SessionLink link, String topic, List<Span> spans, ReadRange range, Progress progress, Problems problems) {
+            SessionLink link,
+            String topic,
+            List<Span> spans,
+            ReadRange range,
+            boolean readsTail,
+            Progress progress,
+            Problems problems) {
         this.link = link;
         this.topic = topic;
         this.spans = spans;
         this.range = range;
+        this.readsTail = readsTail;
         this.progress = progress;
         this.problems = problems;
         recordsLeft = range.timesMillis().isEmpty() ? 0 : range.recordsMax();
@@ -50,7 +65,7 @@ final class QueryCursor implements RecordCursor {
 
     @Override
     public @Nullable FetchedRecord next() {
-        if (recordsLeft == 0) return null;
+        if (recordsLeft == 0 || partition >= spans.size()) return null;
         while (!records.hasNext()) {
             if (query == NONE && !openNextPartition()) return null;
             receive();
@@ -71,15 +86,18 @@ final class QueryCursor implements RecordCursor {
     }
 
     private boolean openNextPartition() {
-        do if (++partition >= spans.size()) return false;
-        while (spans.get(partition).isEmpty());
-        Span span = spans.get(partition);
+        isInTail = readsTail && !isInTail && partition >= 0;
+        if (!isInTail)
+            do if (++partition >= spans.size()) return false;
+            while (spans.get(partition).isEmpty());
+        Span span = isInTail ? new Span(spans.get(partition).below(), Long.MAX_VALUE) : spans.get(partition);
         QueryRequest.Builder request = QueryRequest.newBuilder()
                 .addTopics(QueriedTopic.newBuilder().setName(topic).addPartitions(partition))
                 .setFromOffset(span.from())
                 .setBelowOffset(span.below())
-                .setBelowIsCommitted(true)
-                .setMaxRecords(recordsLeft);
+                .setBelowIsCommitted(!isInTail)
+                .setMaxRecords(recordsLeft)
+                .setResponseBytes(RESPONSE_BYTES);
         if (range.timesMillis().from() != Long.MIN_VALUE)
             request.setSinceMs(range.timesMillis().from());
         if (range.timesMillis().below() != Long.MAX_VALUE)
@@ -108,7 +126,7 @@ final class QueryCursor implements RecordCursor {
     }
 
     private void advanceTo(long offset) {
-        progress.done(Math.max(0, offset - position));
+        if (!isInTail) progress.done(Math.max(0, offset - position));
         position = Math.max(position, offset);
     }
 }

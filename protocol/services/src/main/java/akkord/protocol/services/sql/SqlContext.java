@@ -2,6 +2,7 @@ package akkord.protocol.services.sql;
 
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.security.Authorizer;
 import akkord.protocol.security.Caller;
@@ -9,6 +10,7 @@ import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.topic.TopicCreation;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -23,7 +25,9 @@ public record SqlContext(
         ActorSystem<?> system,
         MetadataCache metadata,
         LocalLeaders leaders,
+        TopicConfigs configs,
         Authorizer authorizer,
+        QuotaLedger quotas,
         SchemaRegistry schemas,
         TopicCreation creation,
         Function<Login, CallerServices> services,

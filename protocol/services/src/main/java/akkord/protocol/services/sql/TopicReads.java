@@ -7,6 +7,7 @@ import akka.stream.Attributes;
 import akka.stream.StreamDetachedException;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.engine.CallResult;
@@ -151,8 +152,11 @@ final class TopicReads implements EngineCalls {
         List<TopicPartition> partitions = IntStream.range(0, topic.partitions().size())
                 .mapToObj(number -> new TopicPartition(name, number))
                 .toList();
-        return new TopicCalls(caller).allBounds(partitions).thenApply(bounds -> {
+        return new TopicCalls(caller).exactBounds(partitions).thenApply(bounds -> {
             TopicState.Builder state = TopicState.newBuilder().setName(name).setColumns(known);
+            TopicSettings settings = context.configs().of(topic);
+            if (settings.cleanupPolicy().compacts())
+                state.setCompactionLagMs(settings.compaction().minLagMillis());
             for (TopicPartition partition : partitions) {
                 TopicCalls.Bounds span = Objects.requireNonNull(bounds.get(partition));
                 state.addPartitions(OffsetSpan.newBuilder()

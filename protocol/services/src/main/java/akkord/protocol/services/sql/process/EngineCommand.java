@@ -46,11 +46,16 @@ public record EngineCommand(SqlSettings settings, int niceness, String version) 
         return process;
     }
 
-    /** Half of the process's memory is DuckDB's to manage. The rest is for the JVM, and for what DuckDB does not count. */
+    /** A process that has more between two statements is replaced. A new one has about 100 MiB. */
+    long leftOverBytesMax() {
+        return settings.memoryBytesMax() / 5 * 2;
+    }
+
+    /** DuckDB manages two fifths of the process's memory. A sort takes a fifth more than DuckDB counts, and the JVM has the rest. */
     EngineSetup setup(Path folder) {
         return EngineSetup.newBuilder()
                 .setFolder(folder.toString())
-                .setMemoryBytesMax(settings.memoryBytesMax() / 2)
+                .setMemoryBytesMax(settings.memoryBytesMax() / 5 * 2)
                 .setSpillBytesMax(settings.spillBytesMax())
                 .setThreads(settings.threads())
                 .setColumnsMax(settings.columnsMax())
