@@ -140,46 +140,79 @@ public record StoreRestore(ObjectStore store) {
 
     /**
      * Copies one partition. The copies have leader epoch 0 and no producer state, since epochs and producer ids begin anew in
-     * another cluster. A transaction that is restored as aborted gets an abort marker, because backups go by the markers.
+     * another cluster. Backups go by the markers, so a transaction that is restored as aborted gets an abort marker, and one
+     * whose marker was not uploaded gets one after the last record.
      *
      * @param catalogVersion the version of the target's catalog, to which the caller is attached
      */
     public Copy copy(String folder, TierKey target, long catalogVersion, Cut cut) throws IOException {
         TierKey source = keyOf(folder).withPartition(target.partition());
         Manifest manifest = Manifest.fetchLatest(store, source);
+        long startOffset = manifest == null ? 0 : manifest.startOffset();
+        List<RemoteSegment> segments = segments(source, manifest);
+        if (segments.isEmpty()) return new Copy(startOffset, SegmentList.EMPTY, 0);
+        RemoteSegment last = segments.get(segments.size() - 1);
+        ClosingMarkers closing = new ClosingMarkers(last);
         List<RemoteSegment> copies = new ArrayList<>();
         Set<Long> abortedAt = new HashSet<>();
-        for (RemoteSegment segment : segments(source, manifest)) {
+        for (RemoteSegment segment : segments) {
             SegmentIndex index = SegmentIndex.fetch(store, source, segment);
             List<AbortedTransaction> aborted = new ArrayList<>(index.aborted());
             Set<Long> markers = new HashSet<>();
             for (Commit commit : SegmentTrailer.fetch(store, source, segment).commits()) {
-                if (isWhole(commit, cut)) continue;
+                if (isWhole(commit, cut)) {
+                    closing.commit(commit);
+                    continue;
+                }
                 aborted.add(new AbortedTransaction(commit.producerId(), commit.firstOffset(), commit.markerOffset()));
                 abortedAt.add(commit.markerOffset());
                 if (commit.markerOffset() < segment.endOffset()) markers.add(commit.markerOffset());
             }
+            aborted.forEach(closing::abort);
             AbortingCopy rewritten =
                     markers.isEmpty() ? null : new AbortingCopy(store, source, segment, index.chunks(), markers);
             SegmentIndex newIndex = new SegmentIndex(
                     copies.isEmpty() ? null : copies.get(copies.size() - 1),
                     rewritten == null ? index.chunks() : rewritten.chunks(),
                     aborted);
-            RemoteSegment copy = new RemoteSegment(
-                    segment.baseOffset(),
-                    segment.endOffset(),
-                    RemoteSegment.id(catalogVersion, ThreadLocalRandom.current().nextInt()),
-                    segment.bytes(),
-                    newIndex.bytes(),
-                    segment.maxTimestamp(),
-                    segment.latestMillis(),
-                    0,
-                    0);
+            RemoteSegment copy = restored(newIndex, segment.baseOffset(), segment.endOffset(), segment, catalogVersion);
             if (rewritten == null) store.copy(source.batches(segment), target.batches(copy));
             else store.put(target.batches(copy), rewritten);
             store.put(target.index(copy), Content.of(newIndex.encode(copy, SegmentTrailer.EMPTY)));
             copies.add(copy);
         }
-        return new Copy(manifest == null ? 0 : manifest.startOffset(), SegmentList.of(copies), abortedAt.size());
+        if (closing.count() > 0) {
+            byte[] markers =
+                    closing.encode(SegmentTrailer.fetch(store, source, last).producers());
+            copies.add(append(markers, closing.count(), target, copies.get(copies.size() - 1), catalogVersion));
+        }
+        return new Copy(startOffset, SegmentList.of(copies), abortedAt.size());
+    }
+
+    /** Stores the markers as a segment of their own. */
+    private RemoteSegment append(byte[] markers, int count, TierKey target, RemoteSegment last, long catalogVersion)
+            throws IOException {
+        long from = last.endOffset();
+        SegmentIndex.Chunk chunk = new SegmentIndex.Chunk(
+                from, from + count, last.maxTimestamp(), 0, markers.length, SegmentIndex.crc(markers, markers.length));
+        SegmentIndex index = new SegmentIndex(last, List.of(chunk), List.of());
+        RemoteSegment segment = restored(index, from, from + count, last, catalogVersion);
+        store.put(target.batches(segment), Content.of(markers));
+        store.put(target.index(segment), Content.of(index.encode(segment, SegmentTrailer.EMPTY)));
+        return segment;
+    }
+
+    private static RemoteSegment restored(
+            SegmentIndex index, long baseOffset, long endOffset, RemoteSegment timesOf, long catalogVersion) {
+        return new RemoteSegment(
+                baseOffset,
+                endOffset,
+                RemoteSegment.id(catalogVersion, ThreadLocalRandom.current().nextInt()),
+                index.chunks().stream().mapToInt(SegmentIndex.Chunk::bytes).sum(),
+                index.bytes(),
+                timesOf.maxTimestamp(),
+                timesOf.latestMillis(),
+                0,
+                0);
     }
 }

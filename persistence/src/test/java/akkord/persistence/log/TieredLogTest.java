@@ -434,6 +434,28 @@ class TieredLogTest {
                 .hasMessageContaining("is not the folder of a topic");
     }
 
+    /** A backup leaves out a transaction that has no marker. */
+    @Test
+    void aRestoreEndsTheTransactionsWhoseMarkersWereNotUploaded() throws IOException {
+        write(log, 1);
+        write(log, 2);
+        log.roll();
+        commit(log, 1, 100);
+        commit(log, 2, 300);
+        uploadWithManifest(log, 0, 200);
+        TierKey target = new TierKey("new", TestLogs.TOPIC, 1, 0);
+
+        StoreRestore.Copy copy =
+                new StoreRestore(store).copy(KEY.topicFolder(), target, 1, new StoredTopics.Cut(200, Map.of()));
+
+        assertThat(copy.segments().last().endOffset()).isEqualTo(4);
+        tiered.show(new RemoteLog(target, catalog.withSegments(copy.segments()), reads));
+        log.truncateFullyAndStartAt(4);
+        assertThat(List.of(commitsAt(2), commitsAt(3))).containsExactly(true, false);
+        assertThat(MarkerBatch.firstOffset(bytes(waiting(), 3, 4, 1), 0)).isEqualTo(1);
+        assertThat(waiting().abortedTransactions(0, 4)).containsExactly(new AbortedTransaction(2, 1, 3));
+    }
+
     @Test
     void aSweepDeletesOnlyOrphansOfItsOwnPartitionAndTime() throws IOException {
         fill(100);
