@@ -44,7 +44,9 @@ public record RemoteLog(TierKey key, Catalog catalog, RemoteReads reads) {
             Chunk chunk = index.chunks().get(number);
             if (chunk.baseOffset() >= below) return null;
             // A reader of a single batch, such as a measurement of lag, does not read on.
-            if (maxBytes > 1) readAhead(i, chunk.baseOffset(), chunk.bytes() + reads.readAheadBytes(), below);
+            if (maxBytes > 1)
+                readAhead(
+                        i, chunk.baseOffset(), chunk.bytes() + reads.readAhead().bytesAfter(key, chunk), below);
             return reads.slice(key, segment, chunk, offset, below, maxBytes, atLeastOneBatch);
         }
         return null;

@@ -50,7 +50,7 @@ public final class RemoteReads implements AutoCloseable {
     private final BatchTimes times;
     private final DiskRate rate;
     private final Listener listener;
-    private final long readAheadBytes;
+    private final ReadAhead readAhead;
     private final FileCache files = new FileCache(OPEN_FILES_MAX);
     private final AtomicLong numbers = new AtomicLong();
     private final Loads<Place, SegmentIndex> indexes;
@@ -71,7 +71,7 @@ public final class RemoteReads implements AutoCloseable {
         this.times = times;
         this.rate = rate;
         this.listener = listener;
-        this.readAheadBytes = settings.readAheadBytes();
+        this.readAhead = new ReadAhead(settings);
         this.indexes = new Loads<>(
                 INDEX_WEIGHT_MIN,
                 settings.indexCacheBytes(),
@@ -95,8 +95,8 @@ public final class RemoteReads implements AutoCloseable {
         return folder;
     }
 
-    long readAheadBytes() {
-        return readAheadBytes;
+    ReadAhead readAhead() {
+        return readAhead;
     }
 
     SegmentIndex index(TierKey key, RemoteSegment segment) throws IOException {

@@ -53,6 +53,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,7 @@ class TieredLogTest {
 
     private final List<Runnable> downloads = new ArrayList<>();
     private final Random random = new Random(54);
+    private final AtomicLong downloadedBytes = new AtomicLong();
     private boolean holdsDownloads;
     private LogEnvironment environment;
     private PartitionLog log;
@@ -110,7 +112,9 @@ class TieredLogTest {
                 DiskRate.of(() -> 1e12),
                 new RemoteReads.Listener() {
                     @Override
-                    public void fetched(TierKey key, long bytes) {}
+                    public void fetched(TierKey key, long bytes) {
+                        downloadedBytes.addAndGet(bytes);
+                    }
 
                     @Override
                     public void failed(TierKey key, Exception why) {}
@@ -289,6 +293,32 @@ class TieredLogTest {
         }
         assertThatThrownBy(loading::earliestOffset).isInstanceOf(RemoteReadPendingException.class);
         assertThat(downloads).hasSize(1);
+    }
+
+    /** The cache has room for a chunk of each reader, but not for their read-ahead. */
+    @Test
+    void manyReadersDoNotEvictEachOthersChunks() throws IOException {
+        fill(600);
+        tier();
+        holdsDownloads = true;
+        long[] offsets = new long[8];
+        for (int reader = 0; reader < offsets.length; reader++)
+            offsets[reader] = reader * catalog.endOffset() / offsets.length;
+        long readBytes = 0;
+
+        for (int turn = 0; turn < 60 * offsets.length; ) {
+            int reader = turn % offsets.length;
+            try (LogSlice slice = tiered.read(offsets[reader], Long.MAX_VALUE, 2, true)) {
+                offsets[reader] = slice.endOffset();
+                readBytes += slice.length();
+                turn++;
+            } catch (RemoteReadPendingException pending) {
+                assertThat(downloads).isNotEmpty();
+            }
+            while (!downloads.isEmpty()) downloads.remove(0).run();
+        }
+
+        assertThat(downloadedBytes.get()).isLessThan(2 * readBytes);
     }
 
     @Test
