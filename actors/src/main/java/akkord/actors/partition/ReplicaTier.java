@@ -76,13 +76,14 @@ final class ReplicaTier {
 
     /**
      * A decision does not say whether its election was unclean. Such an election leaves one in-sync replica, so a replica that is
-     * alone in sync trusts its log only if it has seen every decision since it last knew the log to be complete.
+     * alone in sync trusts its log only if it has seen every decision since it last knew the log to be complete. That also holds for
+     * an only replica: the election may have completed a move, or a power failure may have cut off uploaded records.
      */
     private void observe(PartitionImage latest) {
         List<Integer> inSync = latest.inSyncReplicas();
         boolean missedDecisions = decision == null || latest.partitionEpoch() > decision.partitionEpoch() + 1;
         if (!inSync.contains(context.nodeId())) mayLackUploads = true;
-        else if (inSync.size() > 1 || latest.replicas().size() == 1) mayLackUploads = false;
+        else if (inSync.size() > 1) mayLackUploads = false;
         else if (missedDecisions) mayLackUploads = true;
         if (term != null && term.log.isLoaded()) mayLackUploads = false;
         decision = latest;

@@ -215,22 +215,25 @@ class TieredReplicasTest {
         append(1, 1);
     }
 
+    /** The election has completed a move, so the decision looks like a restart of a partition that always had one replica. */
     @Test
-    void anOnlyReplicaThatHasNewWritesDropsTheOtherHistoryAndItsFollowerCopiesWhatIsNotUploaded() throws Exception {
+    void anUncleanLeaderThatIsTheOnlyReplicaRefusesWritesUntilItHasItsCatalog() throws Exception {
         cluster.stop(1);
         journalIsAway = true;
-        uploads(false);
         cluster.start(2);
         cluster.lead(2, List.of(2), List.of(2));
-        cluster.awaitView(2, view -> view.role() == PartitionView.Role.LEADER);
-        append(2, 5);
-        journalIsAway = false;
-        lead(2, List.of(2));
-        cluster.awaitView(2, view -> view.log().tiers().uploadOffset() == 2);
+        int epoch = cluster.decided().leaderEpoch();
+        cluster.awaitView(2, view -> view.leaderEpoch() == epoch && view.log() != null);
 
-        assertThat(epochs(2)).containsExactly(1, 1, 3, 3, 3, 3, 3);
-        rejoinAndLead(1);
-        assertThat(epochs(1)).containsExactly(1, 1, 3, 3, 3, 3, 3);
+        assertThat(cluster.append(2, TestBatch.of("record").build(), Acks.ALL)
+                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .asString()
+                .contains("is loading its list of remote segments");
+
+        journalIsAway = false;
+        cluster.awaitView(2, view -> view.role() == PartitionView.Role.LEADER);
+        append(2, 1);
+        assertThat(epochs(2)).containsExactly(1, 1, 2, 2, 2, 3);
     }
 
     /** Readers would take the empty log for a truncation, and read the whole history again. */
