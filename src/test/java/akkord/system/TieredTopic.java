@@ -34,6 +34,7 @@ record TieredTopic(String servers, Admin admin, String name) {
                 "-Dakkord.store.check-interval=100ms",
                 "-Dakkord.store.retry-interval=100ms",
                 "-Dakkord.store.delete-delay=300ms",
+                "-Dakkord.store.claim-interval=1s",
                 "-Dakkord.store.lag-warning=1s",
                 "-Dakkord.store.chunk-size=256KiB",
                 "-Dakkord.store.manifest-interval=500ms");

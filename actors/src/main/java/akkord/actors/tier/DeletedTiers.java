@@ -25,12 +25,14 @@ final class DeletedTiers {
     private static final int ASKED_AT_ONCE = 1_000;
 
     private final TierContext context;
+    private final ClaimCheck claim;
 
     /** Found by the previous run. Deleting only those gives their leaders time to stop, and operators a moment for regret. */
     private Set<TierKey> foundBefore = Set.of();
 
-    DeletedTiers(TierContext context) {
+    DeletedTiers(TierContext context, ClaimCheck claim) {
         this.context = context;
+        this.claim = claim;
     }
 
     void run() throws IOException {
@@ -43,7 +45,8 @@ final class DeletedTiers {
         }
         Set<TierKey> found = obsolete(stored);
         for (TierKey key : found)
-            if (foundBefore.contains(key)) context.store().list(key.topicFolder(), context.store()::delete);
+            if (foundBefore.contains(key) && claim.allowsChanges())
+                context.store().list(key.topicFolder(), context.store()::delete);
         foundBefore = found;
     }
 

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The tiering of one node. One thread runs the rules of all partitions that the node leads, and never waits for the store or the
- * journal. Uploads and downloads each have a pool of threads. No thread is ever interrupted, since that would close log files.
+ * journal. Uploads and downloads each have a pool of threads, and the check of the claim has its own. No thread is ever interrupted, since that would close log files.
  */
 public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
 
@@ -49,6 +49,9 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
     private final TierContext context;
     private final ScheduledThreadPoolExecutor rules =
             new ScheduledThreadPoolExecutor(1, threads("akkord-tiers"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor claims =
+            new ScheduledThreadPoolExecutor(1, threads("akkord-claim"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ClaimCheck claim;
     private final ThreadPoolExecutor uploads;
     private final ThreadPoolExecutor downloads;
     private final DiskRate uploadRate;
@@ -68,7 +71,8 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
         this.downloads = pool("akkord-download", settings.readThreads());
         this.uploadRate = rate(context, "remote.log.manager.copy.max.bytes.per.second");
         this.warnings = new TierWarnings(context);
-        this.deleted = new DeletedTiers(context);
+        this.claim = new ClaimCheck(context);
+        this.deleted = new DeletedTiers(context, claim);
         this.reads = new RemoteReads(
                 context.store(),
                 context.cacheFolder(),
@@ -79,6 +83,24 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
                 new Downloads());
         repeat(settings.checkInterval().toMillis(), this::check);
         repeat(settings.times().deleteDelayMillis(), this::removeDeletedTopics);
+        long claimMillis = Math.min(
+                settings.times().retryMillis(), settings.claimInterval().toMillis());
+        claims.scheduleWithFixedDelay(
+                () -> guarded(this::checkClaim), 0, Math.max(1, claimMillis), TimeUnit.MILLISECONDS);
+    }
+
+    private void checkClaim() {
+        try {
+            claim.run();
+        } catch (IOException failed) {
+            if (!uploadRate.isClosed()) warnings.failed(TierCounts.Operation.COPY, failed);
+        } catch (CompletionException unanswered) {
+            LOG.debug("the claim to the object store is checked later", unanswered);
+        }
+    }
+
+    ClaimCheck claim() {
+        return claim;
     }
 
     private static DiskRate rate(TierContext context, String setting) {
@@ -292,6 +314,7 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
         uploadRate.close();
         rules.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         rules.shutdown();
+        claims.shutdown();
         uploads.getQueue().clear();
         uploads.shutdown();
         downloads.shutdown();

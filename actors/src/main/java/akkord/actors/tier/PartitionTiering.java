@@ -159,7 +159,7 @@ final class PartitionTiering {
 
     private TierEvent attempt(TierCounts.Operation operation, StoreTask task) {
         try {
-            return task.run();
+            if (node.claim().allowsChanges()) return task.run();
         } catch (OffsetOutOfRangeException deleted) {
             LOG.debug("{}: a segment was deleted before its upload", partition(), deleted);
         } catch (IOException | RuntimeException failure) {

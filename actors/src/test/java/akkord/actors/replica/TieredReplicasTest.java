@@ -18,6 +18,7 @@ import akkord.actors.tier.TierContext;
 import akkord.persistence.store.FolderStore;
 import akkord.persistence.tier.Manifest;
 import akkord.persistence.tier.TierSettings;
+import akkord.persistence.tier.core.StoreClaim;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.ErrorCode;
@@ -30,6 +31,7 @@ import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.PartitionCommand.DeleteRecords;
 import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.partition.TierStatus;
 import akkord.protocol.time.SteadyTime;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
@@ -44,8 +46,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,7 +71,7 @@ class TieredReplicasTest {
             PersistenceTestKitPlugin.config()
                     .withFallback(PersistenceTestKitSnapshotPlugin.config())
                     .withFallback(config));
-    private final ActorRef<CatalogCommand> keeper = journal.spawn(CatalogKeeper.create("only", self -> {}));
+    private final Map<String, ActorRef<CatalogCommand>> keepers = new ConcurrentHashMap<>();
     private volatile boolean journalIsAway;
     private HandHeldCluster cluster;
 
@@ -77,7 +81,11 @@ class TieredReplicasTest {
         FolderStore store = new FolderStore(Files.createDirectory(folder.resolve("store")), "");
         Catalogs catalogs = (id, command) -> journalIsAway
                 ? CompletableFuture.failedFuture(new TimeoutException())
-                : AskPattern.ask(keeper, command::apply, PATIENCE, journal.scheduler());
+                : AskPattern.ask(
+                        keepers.computeIfAbsent(id, none -> journal.spawn(CatalogKeeper.create(id, self -> {}))),
+                        command::apply,
+                        PATIENCE,
+                        journal.scheduler());
         cluster = new HandHeldCluster(folder, Map.of("replica.fetch.backoff.ms", "20"));
         cluster.useTiers(node -> new NodeTiers(new TierContext(
                 node.id,
@@ -308,6 +316,30 @@ class TieredReplicasTest {
 
         journal.createTestProbe().awaitAssert(PATIENCE, () -> assertThat(manifest(latestManifest()))
                 .matches(manifest -> "true".equals(manifest.config().get("remote.log.copy.disable"))));
+    }
+
+    @Test
+    void aClusterWhoseCopyHasClaimedItsFolderUploadsNothingUntilItGetsTheFolderBack() throws Exception {
+        cluster.stop(1);
+        Path claims = Files.createDirectories(folder.resolve("store/test/claims"));
+        Files.createFile(claims.resolve(new StoreClaim(1000, 7).name()));
+        cluster.start(1);
+        lead(1, List.of(1));
+        append(1, 2);
+
+        TierStatus refused = journal.createTestProbe().awaitAssert(PATIENCE, () -> {
+            TierStatus status =
+                    cluster.node(1).registry.find(PARTITION).view().log().tiers();
+            assertThat(status.error()).contains("another cluster with the same id");
+            return status;
+        });
+        assertThat(refused.uploadOffset()).isEqualTo(5);
+
+        try (Stream<Path> all = Files.list(claims)) {
+            for (Path claim : all.toList()) Files.delete(claim);
+        }
+        Files.createFile(claims.resolve(refused.error().replaceFirst(".* named ", "")));
+        cluster.awaitView(1, view -> view.localStartOffset() == 7);
     }
 
     private String latestManifest() throws IOException {

@@ -9,6 +9,7 @@ import java.time.Duration;
 public record TierSettings(
         Duration checkInterval,
         TierTimes times,
+        Duration claimInterval,
         Duration lagWarning,
         Duration journalTimeout,
         Duration producersTimeout,
@@ -46,6 +47,7 @@ public record TierSettings(
                         store.getDuration("delete-delay").toMillis(),
                         store.getDuration("sweep-interval").toMillis(),
                         store.getDuration("manifest-interval").toMillis()),
+                store.getDuration("claim-interval"),
                 store.getDuration("lag-warning"),
                 store.getDuration("journal-timeout"),
                 store.getDuration("producers-timeout"),
