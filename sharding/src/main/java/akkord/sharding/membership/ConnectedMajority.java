@@ -1,6 +1,7 @@
 package akkord.sharding.membership;
 
 import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import akka.cluster.sbr.DowningStrategy;
@@ -95,12 +96,22 @@ final class ConnectedMajority extends DowningStrategy {
 
     private Decision byMajority(boolean withJoining, boolean withoutLeaving) {
         int here = reachableMembersWithRole(withJoining, withoutLeaving).size();
-        int there = unreachableMembersWithRole(withJoining, withoutLeaving).size();
+        int there = unreachableMembersWithRole(withJoining, withoutLeaving).size() + downed();
         if (here + there == 0) return DownAll$.MODULE$;
         boolean stays = here == there
                 ? !unreachable(membersWithRole(withJoining, withoutLeaving).head())
                 : here > there;
         return stays ? DownUnreachable$.MODULE$ : DownReachable$.MODULE$;
+    }
+
+    /**
+     * The members with the role that are down but not removed yet. The others may not know of that decision, so they still count.
+     * Otherwise a node that loses the other two in turn would down both, and stay a cluster of its own.
+     */
+    private int downed() {
+        return (int) CollectionConverters.asJava(allMembersInDC()).stream()
+                .filter(member -> member.hasRole(role) && member.status() == MemberStatus.down())
+                .count();
     }
 
     @Override

@@ -75,6 +75,15 @@ class ConnectedMajorityTest {
         assertThat(removed()).containsExactly(three.uniqueAddress());
     }
 
+    /** The other two may have removed this node meanwhile, and never heard of its decision. */
+    @Test
+    void aNodeThatLosesTheOthersInTurnDownsItself() {
+        unseen(one, two, one, three);
+        majority.addUnreachable(two.copy(MemberStatus.down()));
+
+        assertThat(removed()).containsExactly(one.uniqueAddress());
+    }
+
     @Test
     void aCutLinkMayHeal() {
         unseen(two, three, three, two);
