@@ -53,6 +53,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,7 @@ class TieredLogTest {
 
     private final List<Runnable> downloads = new ArrayList<>();
     private final Random random = new Random(54);
+    private final AtomicLong downloadedBytes = new AtomicLong();
     private boolean holdsDownloads;
     private LogEnvironment environment;
     private PartitionLog log;
@@ -110,7 +112,9 @@ class TieredLogTest {
                 DiskRate.of(() -> 1e12),
                 new RemoteReads.Listener() {
                     @Override
-                    public void fetched(TierKey key, long bytes) {}
+                    public void fetched(TierKey key, long bytes) {
+                        downloadedBytes.addAndGet(bytes);
+                    }
 
                     @Override
                     public void failed(TierKey key, Exception why) {}
@@ -291,6 +295,32 @@ class TieredLogTest {
         assertThat(downloads).hasSize(1);
     }
 
+    /** The cache has room for a chunk of each reader, but not for their read-ahead. */
+    @Test
+    void manyReadersDoNotEvictEachOthersChunks() throws IOException {
+        fill(600);
+        tier();
+        holdsDownloads = true;
+        long[] offsets = new long[8];
+        for (int reader = 0; reader < offsets.length; reader++)
+            offsets[reader] = reader * catalog.endOffset() / offsets.length;
+        long readBytes = 0;
+
+        for (int turn = 0; turn < 60 * offsets.length; ) {
+            int reader = turn % offsets.length;
+            try (LogSlice slice = tiered.read(offsets[reader], Long.MAX_VALUE, 2, true)) {
+                offsets[reader] = slice.endOffset();
+                readBytes += slice.length();
+                turn++;
+            } catch (RemoteReadPendingException pending) {
+                assertThat(downloads).isNotEmpty();
+            }
+            while (!downloads.isEmpty()) downloads.remove(0).run();
+        }
+
+        assertThat(downloadedBytes.get()).isLessThan(2 * readBytes);
+    }
+
     @Test
     void aFormerLeadersReaderDoesNotSkipRecordsThatItsCatalogLacks() throws IOException {
         fill(100);
@@ -432,6 +462,28 @@ class TieredLogTest {
         assertThat(List.of(commitsAt(3), commitsAt(4), commitsAt(5))).containsExactly(true, true, false);
         assertThatThrownBy(() -> restore.cut(List.of("../" + source)))
                 .hasMessageContaining("is not the folder of a topic");
+    }
+
+    /** A backup leaves out a transaction that has no marker. */
+    @Test
+    void aRestoreEndsTheTransactionsWhoseMarkersWereNotUploaded() throws IOException {
+        write(log, 1);
+        write(log, 2);
+        log.roll();
+        commit(log, 1, 100);
+        commit(log, 2, 300);
+        uploadWithManifest(log, 0, 200);
+        TierKey target = new TierKey("new", TestLogs.TOPIC, 1, 0);
+
+        StoreRestore.Copy copy =
+                new StoreRestore(store).copy(KEY.topicFolder(), target, 1, new StoredTopics.Cut(200, Map.of()));
+
+        assertThat(copy.segments().last().endOffset()).isEqualTo(4);
+        tiered.show(new RemoteLog(target, catalog.withSegments(copy.segments()), reads));
+        log.truncateFullyAndStartAt(4);
+        assertThat(List.of(commitsAt(2), commitsAt(3))).containsExactly(true, false);
+        assertThat(MarkerBatch.firstOffset(bytes(waiting(), 3, 4, 1), 0)).isEqualTo(1);
+        assertThat(waiting().abortedTransactions(0, 4)).containsExactly(new AbortedTransaction(2, 1, 3));
     }
 
     @Test
