@@ -51,8 +51,9 @@ final class AppendIntake {
     }
 
     private BatchAdmission admission(TopicSettings settings) {
-        int decompressedBytesMax = replica.context.settings().decompressedBatchBytesMax();
-        return new BatchAdmission(replica.partition, settings, decompressedBytesMax);
+        PartitionSettings node = replica.context.settings();
+        return new BatchAdmission(
+                replica.partition, settings, node.decompressedBatchBytesMax(), node.readableBatchBytesMax());
     }
 
     /** Applies to later appends. The caller writes the queued appends first. */

@@ -7,6 +7,8 @@ import java.time.Duration;
 /**
  * The bounds of all partition replicas of a node: the block {@code akkord.partition}, explained in
  * {@code reference.conf}.
+ *
+ * @param readableBatchBytesMax the largest batch that the node's own readers decompress, and so the largest that a queue can deliver
  */
 public record PartitionSettings(
         Durability durability,
@@ -14,6 +16,7 @@ public record PartitionSettings(
         int bytesPerWriteMax,
         int preparationsMax,
         int decompressedBatchBytesMax,
+        int readableBatchBytesMax,
         int ackWaitersMax,
         int fetchWaitersMax,
         Duration reopenInterval,
@@ -35,6 +38,7 @@ public record PartitionSettings(
                 (int) Math.min(partition.getBytes("bytes-per-write-max"), Integer.MAX_VALUE),
                 partition.getInt("preparations-max"),
                 (int) Math.min(partition.getBytes("decompressed-batch-bytes-max"), Integer.MAX_VALUE),
+                (int) Math.min(config.getBytes("akkord.grpc.batch-decompressed-size-max"), Integer.MAX_VALUE),
                 partition.getInt("ack-waiters-max"),
                 partition.getInt("fetch-waiters-max"),
                 partition.getDuration("reopen-interval"),

@@ -122,6 +122,7 @@ final class PartitionFixture implements AutoCloseable {
                 1 << 20,
                 10,
                 1 << 20,
+                1 << 18,
                 1_000,
                 1_000,
                 reopenInterval,

@@ -119,6 +119,18 @@ class PartitionPreparationTest {
     }
 
     @Test
+    void aQueueRefusesACompressedBatchThatItsReadersWouldNotDecompress() {
+        node.assign(image(1, 1, 1), Map.of("akkord.queue", "name=orders"));
+
+        String sentence = refused(node.append(zeros(1 << 19), Acks.ALL), ErrorCode.MESSAGE_TOO_LARGE)
+                .why()
+                .message();
+
+        assertThat(sentence).contains("akkord.grpc.batch-decompressed-size-max");
+        assertThat(appended(node.append(zeros(1 << 17), Acks.ALL)).baseOffset()).isZero();
+    }
+
+    @Test
     void aBatchThatCannotBeUnpackedIsRefusedAlone() {
         ByteBuffer noZstd = TestBatch.of("a").attributes(4).build();
         CompletableFuture<AppendResult> broken = node.append(noZstd, Acks.ALL);

@@ -19,6 +19,7 @@ class PartitionSettingsTest {
                         4 << 20,
                         1_000,
                         64 << 20,
+                        32 << 20,
                         10_000,
                         10_000,
                         Duration.ofSeconds(10),

@@ -29,7 +29,7 @@ class PreparationQueueTest {
         BatchBytes bytes = new BatchBytes(ByteBuffer.allocate(10), released::incrementAndGet);
         PendingAppend append = new PendingAppend(new Append(bytes, Acks.ALL, 1000, answers::add), new ProducerOrder());
         BatchAdmission admission = new BatchAdmission(
-                PartitionFixture.PARTITION, TopicConfigSchema.resolve(Map.of(), BrokerSettings.DEFAULTS), 1000);
+                PartitionFixture.PARTITION, TopicConfigSchema.resolve(Map.of(), BrokerSettings.DEFAULTS), 1000, 1000);
         PreparationQueue line = new PreparationQueue(10);
         line.add(append, admission.preparation());
         line.prepareNext(

@@ -30,7 +30,7 @@ public final class DecodingPermit implements AutoCloseable {
     }
 
     /** The largest batch that this heap can hold beside the memory budget. */
-    int batchBytesMax(int configured) {
+    public int batchBytesMax(int configured) {
         return isLimited ? (int) Math.min(configured, HEAP_BYTES / 4) : configured;
     }
 

@@ -24,12 +24,16 @@ public final class BatchAdmission {
     private final RecordRules rules;
     private final Preparation preparation;
 
-    /** @param decompressedBytesMax the limit for one batch after decompression */
-    public BatchAdmission(TopicPartition partition, TopicSettings settings, int decompressedBytesMax) {
+    /**
+     * @param decompressedBytesMax the limit for one batch after decompression
+     * @param readableBytesMax the same limit of the readers that deliver a queue's messages
+     */
+    public BatchAdmission(
+            TopicPartition partition, TopicSettings settings, int decompressedBytesMax, int readableBytesMax) {
         this.partition = partition;
         this.settings = settings;
         this.rules = new RecordRules(settings);
-        this.preparation = new Preparation(partition, settings, decompressedBytesMax);
+        this.preparation = new Preparation(partition, settings, decompressedBytesMax, readableBytesMax);
     }
 
     /** Processes the batches for which the check returned {@link Admission.ToPrepare}. */

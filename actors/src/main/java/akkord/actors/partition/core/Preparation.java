@@ -27,14 +27,16 @@ public final class Preparation {
     private final TopicPartition partition;
     private final RecordRules rules;
     private final int decompressedBytesMax;
+    private final int readableBytesMax;
     private final int maxMessageBytes;
     private final boolean isQueue;
     private final @Nullable Recompression recompression;
 
-    Preparation(TopicPartition partition, TopicSettings settings, int decompressedBytesMax) {
+    Preparation(TopicPartition partition, TopicSettings settings, int decompressedBytesMax, int readableBytesMax) {
         this.partition = partition;
         this.rules = new RecordRules(settings);
         this.decompressedBytesMax = decompressedBytesMax;
+        this.readableBytesMax = readableBytesMax;
         this.maxMessageBytes = settings.maxMessageBytes();
         this.isQueue = settings.isQueue();
         BatchCompression target = codec(settings.compressionType());
@@ -75,6 +77,13 @@ public final class Preparation {
                             "a record batch of " + (RecordBatch.HEADER_BYTES + plain.limit())
                                     + " bytes, uncompressed, is larger than max.message.bytes, which is "
                                     + maxMessageBytes,
+                            List.of());
+                if (isQueue && plain.limit() > permit.batchBytesMax(readableBytesMax))
+                    return refused(
+                            ErrorCode.MESSAGE_TOO_LARGE,
+                            "a queue cannot deliver a compressed batch of " + plain.limit() + " bytes; the limit is "
+                                    + permit.batchBytesMax(readableBytesMax)
+                                    + " (akkord.grpc.batch-decompressed-size-max, and a quarter of the heap)",
                             List.of());
                 ByteBuffer batch = rewritten(batches, at, plain);
                 if (rules.lacksMaxTimestamp(batch, 0)) RecordRules.addMaxTimestamp(batch, 0, plain, 0, plain.limit());

@@ -326,6 +326,7 @@ class BatchAdmissionTest {
     }
 
     private static BatchAdmission admission(Map<String, String> config) {
-        return new BatchAdmission(PARTITION, TopicConfigSchema.resolve(config, BrokerSettings.DEFAULTS), 1 << 20);
+        return new BatchAdmission(
+                PARTITION, TopicConfigSchema.resolve(config, BrokerSettings.DEFAULTS), 1 << 20, 1 << 20);
     }
 }

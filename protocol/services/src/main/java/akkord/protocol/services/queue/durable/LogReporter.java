@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LogAnswer;
 import akkord.protocol.partition.LogReader;
@@ -31,6 +33,7 @@ final class LogReporter {
 
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
     private static final Duration PAUSE_MIN = Duration.ofMillis(5);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final DurableContext context;
     private final StoredQueue queue;
@@ -42,6 +45,7 @@ final class LogReporter {
     private int leaderEpoch = -1;
     private long reportedMillis;
     private long trimmedMillis = SteadyTime.millis();
+    private long nextWarningMillis = Long.MIN_VALUE;
     private Duration pause = PAUSE_MIN;
 
     LogReporter(DurableContext context, StoredQueue queue) {
@@ -129,10 +133,14 @@ final class LogReporter {
     }
 
     private CompletionStage<Void> afterFailure(Throwable failure) {
-        LOG.debug(
-                "queue {} cannot report to its keeper now: {}",
-                queue.name(),
-                GrpcStatuses.refusal(failure).message());
+        Refusal why = GrpcStatuses.refusal(failure);
+        if (why.code() == ErrorCode.MESSAGE_TOO_LARGE && SteadyTime.millis() >= nextWarningMillis) {
+            nextWarningMillis = SteadyTime.millis() + WARNING_INTERVAL.toMillis();
+            LOG.warn(
+                    "queue {} delivers no new messages, because {}. Raise akkord.grpc.batch-decompressed-size-max or the heap, or delete the records before that offset",
+                    queue.name(),
+                    why.message());
+        } else LOG.debug("queue {} cannot report to its keeper now: {}", queue.name(), why.message());
         return backOff();
     }
 

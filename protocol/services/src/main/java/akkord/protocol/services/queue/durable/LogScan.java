@@ -5,6 +5,8 @@ import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.DecodingPermit;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.partition.AbortedBatches;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
@@ -41,6 +43,7 @@ final class LogScan {
         this.decompressedBytesMax = decompressedBytesMax;
     }
 
+    /** @throws RefusedException MESSAGE_TOO_LARGE, if the next batch is too large for this node to decode */
     static LogReport report(
             StoredQueue queue, PartitionView view, LogReader log, Position keeper, int decompressedBytesMax)
             throws IOException {
@@ -77,11 +80,18 @@ final class LogScan {
                 while (records.next()) {
                     // records from before the topic became a queue were not checked, and may have wrong offsets
                     if (records.offset() < next || records.offset() >= Math.min(below, records.nextOffset())) continue;
-                    next = records.offset() + 1;
                     if (arrivals.size() >= LogReport.ARRIVALS_MAX) return records.offset();
                     Arrival.append(arrivals, records.offset(), terms(records));
+                    next = records.offset() + 1;
                 }
-            } catch (DamagedBatchException | BatchTooLargeException unreadable) {
+            } catch (BatchTooLargeException tooLarge) {
+                // The batch is valid, and a node with a larger heap or limit can deliver it, so it is never skipped.
+                if (next > from) return next;
+                throw new RefusedException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        "the batch before offset " + records.nextOffset() + " cannot be read: "
+                                + tooLarge.getMessage());
+            } catch (DamagedBatchException unreadable) {
                 if (!records.isAsWritten())
                     throw slice.damaged(records.batchStart(), String.valueOf(unreadable.getMessage()))
                             .onlyInBatchUpTo(RecordBatch.lastOffset(batches, records.batchStart()));

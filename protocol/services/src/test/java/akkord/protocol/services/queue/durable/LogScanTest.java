@@ -1,22 +1,32 @@
 package akkord.protocol.services.queue.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.protocol.codec.BatchBuilder;
+import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.KeeperReply.Position;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where a leader's report begins, for a keeper that knows the log up to offset 100 from the leader of epoch 3. */
 class LogScanTest {
 
     private static final StoredQueue QUEUE = new StoredQueue(TopicId.random(), "q", "q", QueueOptions.DURABLE);
+
+    /** Knows the log up to offset 100, from the leader of epoch 3. */
     private static final Position KEEPER = new Position(0, 100, 3, false);
 
     @ParameterizedTest(name = "{0}")
@@ -30,15 +40,64 @@ class LogScanTest {
             """)
     void theReportBeginsWhereLogAndKeeperAgree(
             String name, int epoch, long logStart, long logEnd, long endOfEpoch3, long expected) throws IOException {
-        LogReader log = new EpochsOnly(endOfEpoch3);
+        LogReader log = new OneBatch(endOfEpoch3, ByteBuffer.allocate(0));
         PartitionView view = new PartitionView(
                 QUEUE.partition(), QUEUE.id(), PartitionView.Role.LEADER, 1, epoch, null, logStart, 0, 0, logEnd, log);
 
         assertThat(LogScan.report(QUEUE, view, log, KEEPER, 1).from()).isEqualTo(expected);
     }
 
-    /** A log without committed records, so that nothing is read. */
-    private record EpochsOnly(long endOfEpoch) implements LogReader {
+    @Test
+    void aBatchThatIsTooLargeForThisNodeIsNotSkipped() throws IOException {
+        BatchBuilder batch = new BatchBuilder(BatchCompression.GZIP, 1_000);
+        batch.add(0, null, ByteString.copyFrom(new byte[1_000]), List.of());
+        LogReader log = new OneBatch(1, batch.build());
+        PartitionView view = new PartitionView(
+                QUEUE.partition(), QUEUE.id(), PartitionView.Role.LEADER, 1, 3, null, 0, 1, 1, 1, log);
+        Position keeper = new Position(0, 0, 3, false);
+
+        assertThatThrownBy(() -> LogScan.report(QUEUE, view, log, keeper, 100))
+                .hasMessageContaining("the batch before offset 1 cannot be read");
+        assertThat(LogScan.report(QUEUE, view, log, keeper, 2_000).arrivals()).hasSize(1);
+    }
+
+    private record Slice(ByteBuffer batch) implements LogSlice {
+
+        @Override
+        public FileChannel channel() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long position() {
+            return 0;
+        }
+
+        @Override
+        public int length() {
+            return batch.remaining();
+        }
+
+        @Override
+        public long firstBatchOffset() {
+            return 0;
+        }
+
+        @Override
+        public void copyTo(ByteBuffer target) {
+            target.put(batch.duplicate());
+        }
+
+        @Override
+        public DamagedLogException damaged(int at, String what) {
+            throw new AssertionError(what);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private record OneBatch(long endOfEpoch, ByteBuffer batch) implements LogReader {
 
         @Override
         public EpochEnd endOffsetForEpoch(int leaderEpoch) {
@@ -47,7 +106,7 @@ class LogScanTest {
 
         @Override
         public LogSlice read(long offset, long below, int maxBytes, boolean atLeastOneBatch) {
-            throw new UnsupportedOperationException();
+            return new Slice(batch);
         }
 
         @Override
