@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akkord.persistence.store.Content;
 import akkord.persistence.store.ObjectStore;
 import akkord.persistence.store.StoreCheck;
+import akkord.system.http.Http;
 import akkord.system.kafka.Debian;
 import akkord.system.kafka.Ran;
 import java.io.ByteArrayInputStream;
@@ -191,6 +192,13 @@ class TieredClusterTest {
             TieredTopic topic = new TieredTopic(node.kafkaServer(), admin, "history").write(uploaded, uploaded + 10);
 
             assertThat(said).containsPattern("history +0 +0 +" + uploaded).contains("Restored 1 topic");
+            assertThat(new Http(node.server())
+                            .post("/subjects/new/versions", "{'schema':'\\'int\\''}")
+                            .json()
+                            .get("id")
+                            .asInt())
+                    .as("a new schema's id, which no restored record may hold")
+                    .isGreaterThan(100_000);
             assertThat(topic.read(0))
                     .hasSize(uploaded + 10)
                     .allMatch(record -> record.key().equals("" + record.offset())

@@ -16,6 +16,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,9 @@ import java.util.function.Predicate;
 
 /** Restores the schemas of a backup with their ids. It only adds: versions and settings that the cluster has are kept. */
 public final class SchemaRestore {
+
+    /** Counted in seconds from here, ids last until 2088. */
+    private static final Instant FIRST_SECOND = Instant.parse("2020-01-01T00:00:00Z");
 
     /** The original cluster may have given further ids after the backup, which clients and records still hold. */
     private static final long IDS_SKIPPED = 100_000;
@@ -95,11 +99,7 @@ public final class SchemaRestore {
 
     /** Call it after {@link #check}, and before the topics are filled. Can be repeated. */
     public void run(long nowMillis) throws IOException, InterruptedException {
-        try {
-            send(ImportSchemasRequest.newBuilder().setNextId(nextId(contents, nowMillis)));
-        } catch (ServerRefusedException refused) {
-            if (contents.hasSchemas() || !SchemaBackup.meansNoRegistry(refused)) throw refused;
-        }
+        skipIds(node, contents, nowMillis);
         if (!contents.hasSchemas()) return;
         Set<Key> selected = selected();
         boolean isWhole = subjects.test(SubjectConfig.REGISTRY);
@@ -113,12 +113,32 @@ public final class SchemaRestore {
                 .addAllRetired(isWhole ? page.getRetiredList() : List.of())));
     }
 
+    /** For records that are restored without a registry: they hold ids of the original cluster. */
+    public static void skipIds(AkkordClient node, long nowMillis) throws IOException, InterruptedException {
+        skipIds(node, BackupContents.newBuilder().setTakenMs(nowMillis).build(), nowMillis);
+    }
+
+    private static void skipIds(AkkordClient node, BackupContents contents, long nowMillis)
+            throws IOException, InterruptedException {
+        ImportSchemasRequest request = ImportSchemasRequest.newBuilder()
+                .setNextId(nextId(contents, nowMillis))
+                .build();
+        try {
+            Retries.of(() -> node.call(SchemaMethods.IMPORT, request));
+        } catch (ServerRefusedException refused) {
+            if (contents.hasSchemas() || !SchemaBackup.meansNoRegistry(refused)) throw refused;
+        }
+    }
+
     /**
-     * The first id that the restored registry gives. The gap grows by one for each second since the backup, so that a later restore of
-     * the same backup also skips the ids that an earlier one has given. It takes at most half of the remaining ids.
+     * The first id that the restored registry gives: the seconds since 2020. That is above the ids of the original cluster and of
+     * every earlier restore, of whichever backup, unless they gave more than one id a second. If the backup's ids are ahead of the
+     * clock, as imported ones can be, a gap is left after them, of at most half of the remaining ids.
      */
     static int nextId(BackupContents contents, long nowMillis) {
         int next = Math.max(1, contents.getSchemas().getNextId());
+        long seconds = nowMillis / 1000 - FIRST_SECOND.getEpochSecond();
+        if (next < seconds && seconds < Integer.MAX_VALUE) return (int) seconds;
         long gap = IDS_SKIPPED + Math.max(0, nowMillis - contents.getTakenMs()) / 1000;
         return next + (int) Math.min(gap, (Integer.MAX_VALUE - next) / 2);
     }

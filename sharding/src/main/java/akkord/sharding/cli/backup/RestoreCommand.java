@@ -151,6 +151,7 @@ public final class RestoreCommand implements Callable<Integer> {
             StoredCut cut = restore.cut(stored);
             if (dryRun) printStored(stored, out);
             else {
+                if (schemas() != SchemaChoice.NONE) SchemaRestore.skipIds(node, System.currentTimeMillis());
                 List<RestoreFromStore.Result> results;
                 try (BackupOutput output = new BackupOutput(Invocation.err(spec))) {
                     results = restore.run(stored, cut, output);
