@@ -20,6 +20,8 @@ public final class TopicTraffic {
         REPLICATION_BYTES_OUT,
         PRODUCES,
         FAILED_PRODUCES,
+        /** Counted by the node that checks the records, which need not have a replica. */
+        SCHEMA_REFUSALS,
         FETCHES,
         FAILED_FETCHES
     }

@@ -59,6 +59,9 @@ final class NodeMetrics implements Reporter {
         List<Row> total = List.of(new Row(List.of(), traffic.total()));
         List<Row> rows = new ArrayList<>(total);
         traffic.topics().forEach((topic, counts) -> rows.add(new Row(List.of(topic), counts)));
+        List<Row> refusing = rows.stream()
+                .filter(row -> !row.labels().isEmpty() && row.traffic().get(Count.SCHEMA_REFUSALS) > 0)
+                .toList();
         return List.of(
                 meter(rows, "MessagesIn", Count.RECORDS_IN, "Records appended as leader."),
                 meter(rows, "BytesIn", Count.BYTES_IN, "Bytes appended as leader."),
@@ -68,7 +71,13 @@ final class NodeMetrics implements Reporter {
                 meter(rows, "TotalFetchRequests", Count.FETCHES, "Reads of a partition for consumers."),
                 meter(rows, "FailedFetchRequests", Count.FAILED_FETCHES, "Reads that the log has failed."),
                 meter(total, "ReplicationBytesIn", Count.REPLICATION_BYTES_IN, "Bytes appended as follower."),
-                meter(total, "ReplicationBytesOut", Count.REPLICATION_BYTES_OUT, "Bytes read for followers."));
+                meter(total, "ReplicationBytesOut", Count.REPLICATION_BYTES_OUT, "Bytes read for followers."),
+                Metric.named(
+                                Kind.COUNTER,
+                                "akkord_schema_refusals_total",
+                                "Batches and requests with a record that its topic's schema refuses.",
+                                "topic")
+                        .over(refusing, Row::labels, row -> row.traffic().get(Count.SCHEMA_REFUSALS)));
     }
 
     private static Family meter(List<Row> rows, String name, Count count, String help) {

@@ -117,7 +117,7 @@ public record DoorContext(
 
     /** Lazy, so that a node without schemas loads none of these classes. */
     Supplier<PayloadContext> payloads(ActorSystem<?> system) {
-        return Suppliers.memoize(() -> PayloadContext.of(schemas, system));
+        return Suppliers.memoize(() -> PayloadContext.of(schemas, partitions.allTraffic(), system));
     }
 
     ShareOffsets shareOffsets() {

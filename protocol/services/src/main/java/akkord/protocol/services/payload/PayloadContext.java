@@ -2,6 +2,7 @@ package akkord.protocol.services.payload;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.metrics.Traffic;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.schemas.SchemaLimits;
 import akkord.protocol.schemas.parser.SchemaParser;
@@ -15,27 +16,30 @@ public record PayloadContext(
         RegistryOutage outage,
         SchemaParser parser,
         Executor executor,
+        Traffic traffic,
         Duration timeMax,
         long decodeResponseBytes,
         long encodedBytesMax,
         int unknownIdsMax,
         int batchDecompressedBytesMax) {
 
-    public static PayloadContext of(SchemaRegistry registry, ActorSystem<?> system) {
+    public static PayloadContext of(SchemaRegistry registry, Traffic traffic, ActorSystem<?> system) {
         return of(
                 registry,
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.payload-dispatcher")),
+                traffic,
                 system.settings().config());
     }
 
     /** @param root the node's whole configuration */
-    public static PayloadContext of(SchemaRegistry registry, Executor executor, Config root) {
+    public static PayloadContext of(SchemaRegistry registry, Executor executor, Traffic traffic, Config root) {
         Config config = root.getConfig("akkord.payloads");
         return new PayloadContext(
                 registry,
                 new RegistryOutage(),
                 new SchemaParser(SchemaLimits.from(root)),
                 executor,
+                traffic,
                 config.getDuration("time-max"),
                 config.getBytes("decode-response-size"),
                 config.getBytes("encoded-size-max"),

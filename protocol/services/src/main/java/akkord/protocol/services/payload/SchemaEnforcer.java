@@ -9,6 +9,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.partition.AppendResult.RecordFault;
 import akkord.protocol.partition.BatchValidator;
@@ -82,6 +83,7 @@ public final class SchemaEnforcer implements BatchValidator {
     private final class Check {
 
         private final SchemaSession session = new SchemaSession(context);
+        private final String topic;
         private final PartCheck keys;
         private final PartCheck values;
         private int passed;
@@ -89,6 +91,7 @@ public final class SchemaEnforcer implements BatchValidator {
         private long turnNanosMax;
 
         Check(String topic, SchemaValidation validation) {
+            this.topic = topic;
             keys = new PartCheck(session, topic, RecordPart.KEY, validation.keys());
             values = new PartCheck(session, topic, RecordPart.VALUE, validation.values());
         }
@@ -143,7 +146,10 @@ public final class SchemaEnforcer implements BatchValidator {
             }
             String fault = keys.fault(key, headers);
             if (fault == null) fault = values.fault(value, headers);
-            if (fault != null) return new RecordFault(passed, fault);
+            if (fault != null) {
+                context.traffic().of(topic).add(TopicTraffic.Count.SCHEMA_REFUSALS, 1);
+                return new RecordFault(passed, fault);
+            }
             passed++;
             return null;
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.grpc.v1.DecodeRecordsRequest;
 import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.metrics.Traffic;
 import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
@@ -36,7 +37,8 @@ class DecodingTest {
 
     private final Map<Integer, CompletableFuture<Optional<ResolvedSchema>>> schemas = new HashMap<>();
     private final List<SubjectVersion> versions = new ArrayList<>();
-    private final PayloadContext context = PayloadContext.of(new Registry(), Runnable::run, ConfigFactory.load());
+    private final PayloadContext context =
+            PayloadContext.of(new Registry(), Runnable::run, new Traffic(), ConfigFactory.load());
 
     @Test
     void aSearchContinuesWithoutTheRegistryAndStillUsesCachedSchemas() {

@@ -7,6 +7,8 @@ import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.metrics.TopicTraffic;
+import akkord.protocol.metrics.Traffic;
 import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.schema.SchemaError;
@@ -39,6 +41,7 @@ class SchemaEnforcerTest {
             SchemaValidation.of(Map.of("akkord.value.schema.validation", "content"));
 
     private final Map<Integer, CompletableFuture<Optional<ResolvedSchema>>> schemas = new HashMap<>();
+    private final Traffic traffic = new Traffic();
 
     @Test
     void aCheckWaitsForTheRegistryWithoutAThreadAndContinuesWithItsRecord() {
@@ -51,6 +54,7 @@ class SchemaEnforcerTest {
         assertThat(result.join().orElseThrow().records())
                 .singleElement()
                 .matches(fault -> fault.index() == 3 && fault.what().contains("a boolean is 2"));
+        assertThat(traffic.of("t").get(TopicTraffic.Count.SCHEMA_REFUSALS)).isEqualTo(1);
     }
 
     @Test
@@ -60,6 +64,7 @@ class SchemaEnforcerTest {
         schema(1).completeExceptionally(new SchemaException(SchemaError.UNAVAILABLE, "no answer"));
 
         assertThat(result.join().orElseThrow().why().code()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+        assertThat(traffic.of("t").get(TopicTraffic.Count.SCHEMA_REFUSALS)).isZero();
     }
 
     @Test
@@ -120,7 +125,10 @@ class SchemaEnforcerTest {
 
     private CompletableFuture<Optional<NotAppended>> validate(String settings, ByteBuffer batch, Executor executor) {
         PayloadContext context = PayloadContext.of(
-                new Registry(), executor, ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
+                new Registry(),
+                executor,
+                traffic,
+                ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
         return new SchemaEnforcer(context).validate("t", CONTENT, batch);
     }
 
