@@ -3,6 +3,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metrics.Traffic;
 import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.schema.SchemaLookup;
@@ -62,7 +63,8 @@ public final class PayloadCosts {
     public static void main(String[] arguments) {
         for (SchemaType format : SchemaType.values()) {
             ResolvedSchema schema = new ResolvedSchema(1, UUID.randomUUID(), format, SCHEMAS.get(format), List.of(), Map.of());
-            PayloadContext context = PayloadContext.of(new OneSchema(schema), Runnable::run, new Traffic(), ConfigFactory.load());
+            PayloadContext context = PayloadContext.of(
+                    new OneSchema(schema), Runnable::run, new Traffic(), MemoryBudget.unlimited(), ConfigFactory.load());
             PayloadType type = context.parser().parse(new SchemaSource(format, schema.text())).payloadType();
             BatchBuilder builder = new BatchBuilder(BatchCompression.NONE, 1 << 20);
             byte[][] payloads = new byte[BATCH_RECORDS][];

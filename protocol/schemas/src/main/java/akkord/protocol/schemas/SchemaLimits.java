@@ -1,11 +1,15 @@
 package akkord.protocol.schemas;
 
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.MemoryLimits;
 import akkord.protocol.schema.ParsedSize;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
  * The limits of schemas and of their payloads; {@code akkord.schema-formats} in reference.conf explains each.
+ *
+ * @param memory counts the heap that the work on large payloads needs
  */
 public record SchemaLimits(
         int schemaBytesMax,
@@ -15,19 +19,30 @@ public record SchemaLimits(
         int decodedBytesMax,
         int jsonValuesMax,
         int stepsMax,
-        Duration cpuTimeMax) {
+        Duration cpuTimeMax,
+        MemoryBudget memory) {
 
     public static final String PATH = "akkord.schema-formats";
 
     /** Of a type's full name, or of a subschema's base URI. The libraries keep a copy for everything below it. */
     public static final int NAME_CHARS_MAX = 500;
 
+    /** For programs that have no budget of their own. Each pool for payloads gets an eighth of the heap. */
+    private static final MemoryBudget PROCESS_MEMORY = new MemoryBudget(
+            new MemoryLimits(Runtime.getRuntime().maxMemory() / 2, 1, Long.MAX_VALUE, 1),
+            Runnable::run,
+            System::nanoTime);
+
     /** The same as in reference.conf, for programs that read no settings. */
-    public static final SchemaLimits DEFAULTS =
-            new SchemaLimits(1 << 20, 100, 100, 100, 8 << 20, 200_000, 1_000_000, Duration.ofSeconds(2));
+    public static final SchemaLimits DEFAULTS = new SchemaLimits(
+            1 << 20, 100, 100, 100, 8 << 20, 200_000, 1_000_000, Duration.ofSeconds(2), PROCESS_MEMORY);
 
     /** @param root the node's whole configuration */
     public static SchemaLimits from(Config root) {
+        return from(root, PROCESS_MEMORY);
+    }
+
+    public static SchemaLimits from(Config root, MemoryBudget memory) {
         Config limits = root.getConfig(PATH);
         return new SchemaLimits(
                 Math.toIntExact(limits.getBytes("max-schema-size")),
@@ -37,7 +52,8 @@ public record SchemaLimits(
                 Math.toIntExact(limits.getBytes("max-decoded-size")),
                 limits.getInt("max-json-values"),
                 limits.getInt("max-steps"),
-                limits.getDuration("max-cpu-time"));
+                limits.getDuration("max-cpu-time"),
+                memory);
     }
 
     /** @throws InvalidSchemaException if the name is longer than {@link #NAME_CHARS_MAX} */

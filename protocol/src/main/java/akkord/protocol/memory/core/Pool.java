@@ -45,7 +45,11 @@ public enum Pool {
     /** Frames of the optional protocols that their sockets have not taken yet. */
     DOOR_UNSENT(Area.DIRECT, 8),
     /** Fetch responses that this node's followers have not written yet. Never waits for clients. */
-    REPLICATION(Area.DIRECT, 6);
+    REPLICATION(Area.DIRECT, 6),
+    /** Large keys and values that are held as trees while they are checked, decoded or encoded. */
+    PAYLOAD_TREES(Area.HEAP, 4),
+    /** The buffers of large keys and values that are being decoded to JSON. */
+    PAYLOAD_JSON(Area.HEAP, 4);
 
     private final Area area;
     private final int sixteenthsMax;

@@ -360,6 +360,7 @@ public final class NodeServices {
         return new SchemasService(RegistryContext.of(
                 context.schemas(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.schema-registry-dispatcher")),
+                NodeMemory.of(system),
                 system.settings().config()));
     }
 

@@ -2,6 +2,8 @@ package akkord.protocol.services.payload;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metrics.Traffic;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.schemas.SchemaLimits;
@@ -17,6 +19,7 @@ public record PayloadContext(
         SchemaParser parser,
         Executor executor,
         Traffic traffic,
+        MemoryBudget memory,
         Duration timeMax,
         long decodeResponseBytes,
         long encodedBytesMax,
@@ -28,18 +31,21 @@ public record PayloadContext(
                 registry,
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.payload-dispatcher")),
                 traffic,
+                NodeMemory.of(system),
                 system.settings().config());
     }
 
     /** @param root the node's whole configuration */
-    public static PayloadContext of(SchemaRegistry registry, Executor executor, Traffic traffic, Config root) {
+    public static PayloadContext of(
+            SchemaRegistry registry, Executor executor, Traffic traffic, MemoryBudget memory, Config root) {
         Config config = root.getConfig("akkord.payloads");
         return new PayloadContext(
                 registry,
                 new RegistryOutage(),
-                new SchemaParser(SchemaLimits.from(root)),
+                new SchemaParser(SchemaLimits.from(root, memory)),
                 executor,
                 traffic,
+                memory,
                 config.getDuration("time-max"),
                 config.getBytes("decode-response-size"),
                 config.getBytes("encoded-size-max"),

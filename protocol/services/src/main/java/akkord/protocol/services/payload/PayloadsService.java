@@ -12,6 +12,8 @@ import akkord.protocol.grpc.v1.EncodePayloadsResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.SubjectNames;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
@@ -33,6 +35,9 @@ public final class PayloadsService implements Payloads {
     /** What a record adds to a response besides its JSON, so that records without a schema also fill it. */
     private static final int RECORD_BYTES = 32;
 
+    /** Smaller parts are not worth the budget's lock. */
+    private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
+
     private final Supplier<PayloadContext> context;
 
     public PayloadsService(Supplier<PayloadContext> context) {
@@ -42,16 +47,22 @@ public final class PayloadsService implements Payloads {
     @Override
     public CompletionStage<DecodeRecordsResponse> decode(DecodeRecordsRequest in) {
         Decoding decoding = new Decoding(context.get(), in);
-        return decoding.session.run(decoding::resume);
+        return decoding.session.run(decoding::resume).whenComplete((response, failure) -> decoding.memory.close());
     }
 
     @Override
     public CompletionStage<EncodePayloadsResponse> encode(EncodePayloadsRequest in) {
         SchemaSession session = new SchemaSession(context.get());
-        return session.run(() -> encode(session, in));
+        MemoryAccount memory = context.get().memory().open(Pool.IN_FLIGHT);
+        return session.run(() -> encode(session, in, memory)).whenComplete((response, failure) -> memory.close());
     }
 
-    private EncodePayloadsResponse encode(SchemaSession session, EncodePayloadsRequest in) {
+    /** Counts a part of a response that is being built. The door counts the finished one. */
+    private static void count(MemoryAccount memory, long bytes) {
+        if (bytes > UNCOUNTED_BYTES_MAX && !memory.addUnlessOverdrawn(bytes)) throw MemoryAccount.refusal();
+    }
+
+    private EncodePayloadsResponse encode(SchemaSession session, EncodePayloadsRequest in, MemoryAccount memory) {
         ResolvedSchema schema = schema(session, in);
         EncodePayloadsResponse.Builder response =
                 EncodePayloadsResponse.newBuilder().setSchemaId(schema.id());
@@ -72,6 +83,7 @@ public final class PayloadsService implements Payloads {
                             ErrorCode.MESSAGE_TOO_LARGE,
                             "the encoded payloads have more than " + bytesMax
                                     + " bytes (akkord.payloads.encoded-size-max); send them in parts");
+                count(memory, payload.length);
                 response.addPayloads(UnsafeByteOperations.unsafeWrap(payload));
             }
         } catch (InvalidPayloadException wrong) {
@@ -110,6 +122,7 @@ public final class PayloadsService implements Payloads {
         private final PartDecoder keys;
         private final PartDecoder values;
         private final DecodeRecordsResponse.Builder response = DecodeRecordsResponse.newBuilder();
+        private final MemoryAccount memory;
         private long bytesLeft;
 
         Decoding(PayloadContext context, DecodeRecordsRequest request) {
@@ -119,12 +132,14 @@ public final class PayloadsService implements Payloads {
                     session, request.getTopic(), RecordPart.KEY, style(request.getStyle()), context.unknownIdsMax());
             this.values = new PartDecoder(
                     session, request.getTopic(), RecordPart.VALUE, style(request.getStyle()), context.unknownIdsMax());
+            this.memory = context.memory().open(Pool.IN_FLIGHT);
             this.bytesLeft = context.decodeResponseBytes();
         }
 
         DecodeRecordsResponse resume() {
             while (response.getRecordsCount() < request.getRecordsCount()) {
                 DecodedRecord decoded = decode(request.getRecords(response.getRecordsCount()));
+                count(memory, decoded.getSerializedSize());
                 response.addRecords(decoded);
                 bytesLeft -= RECORD_BYTES + decoded.getSerializedSize();
                 if (bytesLeft <= 0 || session.isOutOfTime()) break;

@@ -1,5 +1,6 @@
 package akkord.protocol.services.registry;
 
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.schemas.SchemaLimits;
 import com.google.common.base.Suppliers;
@@ -23,12 +24,12 @@ public record RegistryContext(
         Duration timeout) {
 
     /** @param root the node's whole configuration */
-    public static RegistryContext of(SchemaRegistry registry, Executor executor, Config root) {
+    public static RegistryContext of(SchemaRegistry registry, Executor executor, MemoryBudget memory, Config root) {
         Config config = root.getConfig("akkord.schema-registry");
         return new RegistryContext(
                 registry,
                 executor,
-                Suppliers.memoize(() -> SchemaLimits.from(root)),
+                Suppliers.memoize(() -> SchemaLimits.from(root, memory)),
                 Math.max(1, config.getInt("parsed-at-a-time-max")),
                 config.getInt("requests-max"),
                 config.getDuration("request-timeout"));

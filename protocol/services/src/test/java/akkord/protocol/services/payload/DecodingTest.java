@@ -4,8 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.grpc.v1.DecodeRecordsRequest;
+import akkord.protocol.grpc.v1.DecodeRecordsResponse;
 import akkord.protocol.grpc.v1.DecodedRecord;
+import akkord.protocol.grpc.v1.EncodePayloadsRequest;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.MemoryLimits;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metrics.Traffic;
 import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.schema.SchemaError;
@@ -26,10 +32,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The test answers for the registry; an id that it has not registered gets no answer. Keys and values are in hex. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -37,8 +45,10 @@ class DecodingTest {
 
     private final Map<Integer, CompletableFuture<Optional<ResolvedSchema>>> schemas = new HashMap<>();
     private final List<SubjectVersion> versions = new ArrayList<>();
+    private final MemoryBudget memory =
+            new MemoryBudget(new MemoryLimits(64 << 20, 1, 1, 1), Runnable::run, System::nanoTime);
     private final PayloadContext context =
-            PayloadContext.of(new Registry(), Runnable::run, new Traffic(), ConfigFactory.load());
+            PayloadContext.of(new Registry(), Runnable::run, new Traffic(), memory, ConfigFactory.load());
 
     @Test
     void aSearchContinuesWithoutTheRegistryAndStillUsesCachedSchemas() {
@@ -62,6 +72,39 @@ class DecodingTest {
         assertThat(next.ofKey(ByteString.fromHex("0000000003000000"), List.of()))
                 .isNull();
         assertThat(next.notDecodedReason()).contains("does not answer");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PAYLOAD_TREES", "PAYLOAD_JSON"})
+    void theWorkOnALargePayloadWaitsForTheMemoryBudget(Pool pool) throws Exception {
+        register("t-value", 1, "\"string\"");
+        PayloadsService service = new PayloadsService(() -> context);
+        MemoryAccount other = memory.open(pool);
+        other.add(memory.limits().max(pool));
+
+        FutureTask<DecodeRecordsResponse> roundTrip = new FutureTask<>(() -> {
+            ByteString json = ByteString.copyFromUtf8('"' + "x".repeat(500_000) + '"');
+            ByteString value = service.encode(EncodePayloadsRequest.newBuilder()
+                            .setSchemaId(1)
+                            .addJson(json)
+                            .build())
+                    .toCompletableFuture()
+                    .join()
+                    .getPayloads(0);
+            return service.decode(DecodeRecordsRequest.newBuilder()
+                            .addRecords(FetchedRecord.newBuilder().setValue(value))
+                            .build())
+                    .toCompletableFuture()
+                    .join();
+        });
+        new Thread(roundTrip).start();
+        while (!roundTrip.isDone() && memory.usage().stream().noneMatch(usage -> usage.waiting() > 0)) Thread.yield();
+        boolean hasWaited = !roundTrip.isDone();
+        other.close();
+
+        assertThat(roundTrip.get().getRecords(0).getValue().getJson()).hasSize(500_002);
+        assertThat(hasWaited).isTrue();
+        assertThat(Pool.values()).allMatch(each -> memory.held(each) == 0);
     }
 
     @ParameterizedTest

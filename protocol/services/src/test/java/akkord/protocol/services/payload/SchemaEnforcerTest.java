@@ -7,6 +7,7 @@ import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.metrics.Traffic;
 import akkord.protocol.partition.AppendResult.NotAppended;
@@ -128,6 +129,7 @@ class SchemaEnforcerTest {
                 new Registry(),
                 executor,
                 traffic,
+                MemoryBudget.unlimited(),
                 ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
         return new SchemaEnforcer(context).validate("t", CONTENT, batch);
     }
