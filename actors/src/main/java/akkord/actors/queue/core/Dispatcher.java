@@ -141,11 +141,17 @@ final class Dispatcher {
         if (open != null) refuseEnded(open.to);
     }
 
-    /** The open requests that can take messages, the longest unserved first. */
+    /**
+     * The open requests that can take messages, the longest unserved first. A single active consumer that has stopped listening stays
+     * active while it holds messages: they may return, and must come before later ones.
+     */
     private List<Request> candidates(boolean singleActiveConsumer) {
         Holder only = null;
         for (Holder holder : state.consumers())
-            if (only == null && holder.listens && (singleActiveConsumer || holder.exclusive)) only = holder;
+            if (only == null
+                    && (singleActiveConsumer
+                            ? holder.listens || !holder.held.isEmpty()
+                            : holder.listens && holder.exclusive)) only = holder;
         List<Request> candidates = new ArrayList<>();
         for (Map<String, Request> requests : List.of(polls, urgent))
             for (Request request : requests.values())

@@ -209,6 +209,7 @@ class TemporaryDeliveryTest extends QueueCalls {
                 ErrorCode.GROUP_MAX_SIZE_REACHED,
                 "has consumers");
 
+        nodes.await(first.subscription.prefetch(0));
         nodes.await(first.subscription.close());
         assertThat(second.bodies()).containsExactly("a", "b");
         nodes.await(second.subscription.close());

@@ -247,7 +247,7 @@ public final class MemoryQueue<C> {
 
     /** Hands out one message at a time, round robin, and sends each consumer its share as one delivery. */
     private void dispatch() {
-        Optional<C> single = options.singleActiveConsumer() ? oldestListening() : Optional.empty();
+        Optional<C> single = options.singleActiveConsumer() ? activeConsumer() : Optional.empty();
         Map<C, Share> shares = new LinkedHashMap<>();
         while (waiting.readyCount() > 0 && !available.isEmpty()) {
             C key = single.orElseGet(() -> available.iterator().next());
@@ -271,9 +271,11 @@ public final class MemoryQueue<C> {
         long bytes;
     }
 
-    private Optional<C> oldestListening() {
+    /** A consumer that has stopped listening stays active while it holds messages: they may return, and must come before later ones. */
+    private Optional<C> activeConsumer() {
         return consumers.entrySet().stream()
-                .filter(entry -> entry.getValue().prefetch > 0)
+                .filter(entry ->
+                        entry.getValue().prefetch > 0 || !entry.getValue().held.isEmpty())
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
