@@ -4,6 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.memory.core.MemoryLedger;
 import akkord.protocol.memory.core.Pool;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -139,9 +140,10 @@ public final class MemoryAccount implements AutoCloseable {
     }
 
     private static List<Waiter> waiters(List<MemoryAccount> granted) {
-        return granted.isEmpty()
-                ? List.of()
-                : granted.stream().map(MemoryAccount::takeWaiter).toList();
+        if (granted.isEmpty()) return List.of();
+        List<Waiter> waiters = new ArrayList<>(granted.size());
+        for (MemoryAccount account : granted) waiters.add(account.takeWaiter());
+        return waiters;
     }
 
     private Waiter takeWaiter() {

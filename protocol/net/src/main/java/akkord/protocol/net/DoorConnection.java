@@ -117,6 +117,11 @@ public final class DoorConnection {
         return channel;
     }
 
+    /** Whether each write becomes a message of a WebSocket. */
+    public boolean isWebSocket() {
+        return webSocket != null;
+    }
+
     /** Runs tasks on the connection's event loop, and drops them once the node has stopped it. */
     public Executor executor() {
         return task -> {

@@ -6,6 +6,7 @@ import akkord.protocol.door.stomp.frame.Command;
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.FrameDecoder;
 import akkord.protocol.door.stomp.frame.FrameEncoder;
+import akkord.protocol.door.stomp.frame.FrameWriter;
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.frame.Version;
 import akkord.protocol.door.stomp.subscription.SessionMemory;
@@ -22,6 +23,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.HexFormat;
@@ -55,6 +57,10 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     private Version version = Version.V1_0;
     private @Nullable Session session;
     private @Nullable CompletableFuture<?> awaitedSender;
+    /** The receipts of the current {@link #run}; null if it has none. */
+    private @Nullable FrameWriter receipts;
+
+    private long gatheredReceiptBytes;
     private long unsentReceiptBytes;
     /** Undecoded input that is counted in {@link #memory} because the connection has to wait. */
     private long parkedBytes;
@@ -133,6 +139,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
             if (needsInput) break;
         }
         if (hasEnded) return;
+        writeReceipts();
         if (session != null) session.sender().flush();
         if (isSenderBusy()) needsInput = false;
         if (sequencer.isIdle() && (hasDisconnected || (needsInput && !channel.isActive()))) {
@@ -228,12 +235,19 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
 
     @Override
     public void onReceipt(String receipt) {
-        ByteBuf frame = new FrameEncoder(version, "RECEIPT")
-                .header("receipt-id", receipt)
-                .withoutBody(channel.alloc());
-        int bytes = frame.readableBytes();
+        if (receipts == null) receipts = new FrameWriter(connection);
+        int bytes = receipts.add(new FrameEncoder(version, "RECEIPT").header("receipt-id", receipt), ByteString.EMPTY);
+        gatheredReceiptBytes += bytes;
         unsentReceiptBytes += bytes;
-        channel.write(frame).addListener(sent -> {
+    }
+
+    private void writeReceipts() {
+        ChannelFuture write = receipts == null ? null : receipts.finish();
+        if (write == null) return;
+        long bytes = gatheredReceiptBytes;
+        receipts = null;
+        gatheredReceiptBytes = 0;
+        write.addListener(sent -> {
             if (unsentReceiptBytes > UNSENT_RECEIPT_BYTES_MAX) runSoon();
             unsentReceiptBytes -= bytes;
         });
@@ -241,6 +255,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
 
     @Override
     public void onFailure(@Nullable String receipt, Throwable failure) {
+        writeReceipts();
         Throwable cause = GrpcStatuses.cause(failure);
         Status.Code code;
         if (cause instanceof StompException own) code = own.code();

@@ -115,7 +115,9 @@ public final class HeaderMapping {
     }
 
     private static void put(Map<String, String> headers, String name, ByteString value) {
-        if (isText(value)) headers.put(name, value.toStringUtf8());
+        String text = value.toStringUtf8();
+        // Decoding replaces malformed bytes, so only a text with the replacement character needs the check.
+        if (text.indexOf(0) < 0 && (text.indexOf('\uFFFD') < 0 || value.isValidUtf8())) headers.put(name, text);
         else headers.put(name + "-base64", Base64.getEncoder().encodeToString(value.toByteArray()));
     }
 }

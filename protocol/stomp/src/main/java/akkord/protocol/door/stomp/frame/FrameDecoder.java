@@ -3,11 +3,13 @@ package akkord.protocol.door.stomp.frame;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.base.Enums;
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class FrameDecoder {
 
     private static final byte[] EMPTY = new byte[0];
+    private static final Map<String, Command> COMMANDS = Maps.uniqueIndex(List.of(Command.values()), Command::name);
+    private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
     private static final int COMMAND_BYTES_MAX = 16;
 
     /** A frame of unknown size counts as its bytes so far up to this size, and as the largest possible frame beyond it. */
@@ -139,7 +143,7 @@ public final class FrameDecoder {
         int length = scanned - 1;
         hasCarriageReturns = buffer[start + length - 1] == '\r';
         String name = new String(buffer, start, hasCarriageReturns ? length - 1 : length, ISO_8859_1);
-        command = Enums.getIfPresent(Command.class, name).orNull();
+        command = COMMANDS.get(name);
         if (command == null)
             throw StompException.invalid(StompException.quoted(name) + " is no command of a STOMP client");
         headers = new LinkedHashMap<>();
@@ -160,15 +164,25 @@ public final class FrameDecoder {
         if (++headerLines > limits.headersMax())
             throw StompException.tooLarge(
                     "a frame has more than " + limits.headersMax() + " headers (akkord.stomp.headers-max)");
-        if (!Utf8.isWellFormed(buffer, from, length)) throw StompException.invalid("a header is not valid UTF-8");
-        String line = new String(buffer, from, length, UTF_8);
-        int colon = line.indexOf(':');
+        int colon = -1;
+        boolean isPlain = true;
+        for (int at = length - 1; at >= 0; at--) {
+            byte next = buffer[from + at];
+            if (next == ':') colon = at;
+            isPlain &= next >= 0 && next != '\\';
+        }
+        if (!isPlain && !Utf8.isWellFormed(buffer, from, length))
+            throw StompException.invalid("a header is not valid UTF-8");
         // The line is not quoted, because it may be a password.
         if (colon <= 0) throw StompException.invalid("header " + headerLines + " is not of the form name:value");
-        Version escapes = version == null ? Version.V1_0 : version;
-        String name = escapes.unescape(line.substring(0, colon));
-        headers.putIfAbsent(name, escapes.unescape(line.substring(colon + 1)));
+        headers.putIfAbsent(text(from, colon, isPlain), text(from + colon + 1, length - colon - 1, isPlain));
         return true;
+    }
+
+    /** @param isPlain ASCII without escapes */
+    private String text(int from, int length, boolean isPlain) {
+        if (isPlain) return new String(buffer, from, length, ISO_8859_1);
+        return (version == null ? Version.V1_0 : version).unescape(new String(buffer, from, length, UTF_8));
     }
 
     private void beginBody() {
@@ -176,7 +190,7 @@ public final class FrameDecoder {
         String length = headers.get("content-length");
         if (length == null) return;
         String digits = length.strip();
-        if (digits.isEmpty() || digits.length() > 18 || !digits.chars().allMatch(digit -> digit >= '0' && digit <= '9'))
+        if (digits.isEmpty() || digits.length() > 18 || !DIGITS.matchesAllOf(digits))
             throw StompException.invalid(
                     "the header content-length must be a number of bytes, not " + StompException.quoted(length));
         if (Long.parseLong(digits) > bodyBytesMax()) throw bodyTooLarge();

@@ -26,6 +26,12 @@ public final class FrameEncoder {
         return this;
     }
 
+    /** For a name and value that the node has made, and that need no escapes. */
+    public FrameEncoder plainHeader(String name, String value) {
+        head.append(name).append(':').append(value).append('\n');
+        return this;
+    }
+
     public FrameEncoder header(String name, long value) {
         head.append(name).append(':').append(value).append('\n');
         return this;
@@ -41,10 +47,18 @@ public final class FrameEncoder {
     }
 
     private ByteBuf encode(ByteBufAllocator memory, ByteString body) {
-        byte[] bytes = head.append('\n').toString().getBytes(UTF_8);
-        return memory.buffer(bytes.length + body.size() + 1)
-                .writeBytes(bytes)
-                .writeBytes(body.asReadOnlyByteBuffer())
-                .writeByte(0);
+        byte[] bytes = head();
+        return write(bytes, body, memory.buffer(bytes.length + body.size() + 1));
+    }
+
+    /** Ends the headers. */
+    byte[] head() {
+        return head.append('\n').toString().getBytes(UTF_8);
+    }
+
+    static ByteBuf write(byte[] head, ByteString body, ByteBuf target) {
+        target.writeBytes(head);
+        if (!body.isEmpty()) target.writeBytes(body.asReadOnlyByteBuffer());
+        return target.writeByte(0);
     }
 }

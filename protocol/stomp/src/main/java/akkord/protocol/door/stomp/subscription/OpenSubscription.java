@@ -4,14 +4,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.door.stomp.destination.HeaderMapping;
 import akkord.protocol.door.stomp.frame.FrameEncoder;
+import akkord.protocol.door.stomp.frame.FrameWriter;
 import akkord.protocol.door.stomp.frame.Version;
 import akkord.protocol.queue.Outcome;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -74,7 +75,7 @@ final class OpenSubscription {
     boolean takeTurn() {
         Channel channel = context.connection().channel();
         List<Position> automatic = new ArrayList<>();
-        ChannelFuture last = null;
+        FrameWriter frames = new FrameWriter(context.connection());
         boolean hasMore = isDelivering;
         for (int count = 0; hasMore && count < TURN_MESSAGES_MAX && channel.isWritable(); count++) {
             Message message = unacknowledged.size() < terms.prefetch() ? feed.poll() : null;
@@ -86,8 +87,9 @@ final class OpenSubscription {
                 context.memory().reserve(ENTRY_BYTES);
                 unacknowledged.put(deliveries, message.position());
             }
-            last = channel.write(encode(message));
+            frames.add(encode(message), message.body());
         }
+        ChannelFuture last = frames.finish();
         if (last != null && !automatic.isEmpty()) acknowledgeWhenSent(last, automatic);
         return hasMore;
     }
@@ -106,19 +108,19 @@ final class OpenSubscription {
         });
     }
 
-    private ByteBuf encode(Message message) {
+    private FrameEncoder encode(Message message) {
         String messageId = idPrefix + deliveries;
         FrameEncoder frame = new FrameEncoder(context.version(), "MESSAGE");
         if (terms.id() != null) frame.header("subscription", terms.id());
-        frame.header("destination", message.destination()).header("message-id", messageId);
-        if (terms.ackMode() != AckMode.AUTO && context.version() == Version.V1_2) frame.header("ack", messageId);
-        frame.header("redelivered", Boolean.toString(message.redelivered()));
+        frame.header("destination", message.destination()).plainHeader("message-id", messageId);
+        if (terms.ackMode() != AckMode.AUTO && context.version() == Version.V1_2) frame.plainHeader("ack", messageId);
+        frame.plainHeader("redelivered", Boolean.toString(message.redelivered()));
         if (message.failures() > 0) frame.header(HeaderMapping.DELIVERY_COUNT, message.failures());
         frame.header(HeaderMapping.PARTITION, message.position().partition())
                 .header(HeaderMapping.OFFSET, message.position().offset())
                 .header(HeaderMapping.TIMESTAMP, message.timestampMillis());
         HeaderMapping.toFrame(message.key(), message.headers()).forEach(frame::header);
-        return frame.withBody(context.connection().channel().alloc(), message.body());
+        return frame.header("content-length", message.body().size());
     }
 
     boolean holds(long delivery) {
@@ -127,10 +129,11 @@ final class OpenSubscription {
 
     /** Settles a delivery that the subscription {@link #holds}. */
     CompletionStage<?> settle(long delivery, Outcome outcome) {
-        long first = terms.ackMode() == AckMode.CLIENT ? 0 : delivery;
-        NavigableMap<Long, Position> settled = unacknowledged.subMap(first, true, delivery, true);
-        List<Position> positions = List.copyOf(settled.values());
-        settled.clear();
+        List<Position> positions = new ArrayList<>(1);
+        if (terms.ackMode() == AckMode.CLIENT)
+            while (unacknowledged.firstKey() < delivery)
+                positions.add(unacknowledged.pollFirstEntry().getValue());
+        positions.add(Objects.requireNonNull(unacknowledged.remove(delivery)));
         context.memory().release(ENTRY_BYTES * positions.size());
         return feed.settle(positions, outcome);
     }

@@ -10,6 +10,7 @@ import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Subscription;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -72,8 +73,9 @@ final class QueueFeed implements Feed {
 
     @Override
     public CompletionStage<?> settle(List<Position> positions, Outcome outcome) {
-        return Objects.requireNonNull(consumer)
-                .settle(positions.stream().map(Position::offset).toList(), outcome);
+        List<Long> ids = new ArrayList<>(positions.size());
+        for (Position position : positions) ids.add(position.offset());
+        return Objects.requireNonNull(consumer).settle(ids, outcome);
     }
 
     /** Messages that the client has never seen are released, so that they do not count towards the delivery limit. */
