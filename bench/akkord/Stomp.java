@@ -13,9 +13,9 @@ import java.util.concurrent.Future;
 
 /**
  * Sends messages of 1 KiB over STOMP, each with a receipt, while subscribers read them. A queue's one consumer acknowledges each
- * message. Prints the messages sent a second. Works with RabbitMQ too.
+ * message. Prints the messages sent a second. With {@code drain} it only reads. Works with RabbitMQ too.
  *
- * <pre>Stomp PORT DESTINATION MESSAGES SUBSCRIBERS</pre>
+ * <pre>Stomp PORT DESTINATION MESSAGES SUBSCRIBERS [drain]</pre>
  */
 public final class Stomp {
 
@@ -57,7 +57,7 @@ public final class Stomp {
             subscribers.add(threads.submit(() -> subscriber.consume(messages, isQueue)));
         }
         long begunNanos = System.nanoTime();
-        new Stomp(port).produce(headers, messages);
+        if (arguments.length == 4) new Stomp(port).produce(headers, messages);
         for (Future<?> subscriber : subscribers) subscriber.get();
         System.out.printf("%.0f%n", messages * 1e9 / (System.nanoTime() - begunNanos));
     }
@@ -77,7 +77,9 @@ public final class Stomp {
             if (acknowledges) write("ACK\nid:" + frame.substring(id, frame.indexOf('\n', id)) + "\n\n");
         }
         write("DISCONNECT\nreceipt:end\n\n");
-        read("RECEIPT");
+        String frame = read("");
+        while (frame.startsWith("MESSAGE")) frame = read("");
+        if (!frame.startsWith("RECEIPT")) throw new IOException("expected RECEIPT, got " + frame);
         return null;
     }
 

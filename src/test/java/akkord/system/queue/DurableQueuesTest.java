@@ -324,20 +324,6 @@ class DurableQueuesTest {
     }
 
     @Test
-    void aSingleActiveConsumerThatStopsListeningStaysActiveUntilItHoldsNothing() throws Exception {
-        declare("handover", QueueOptions.builder().singleActiveConsumer(true));
-        Inbox active = new Inbox(queues, "handover", 1);
-        Inbox waiting = new Inbox(queues, "handover", 10);
-        publish("handover", message("a"), message("b"));
-        active.next();
-
-        await(active.subscription.prefetch(0));
-        await(active.subscription.close());
-
-        assertThat(waiting.accept(2)).containsExactly("a", "b");
-    }
-
-    @Test
     void aConsumerThatDoesNotReadItsSocketLeavesMostMessagesToOthers() throws Exception {
         declare("slow", QueueOptions.builder());
         Inbox stalled = new Inbox(queues, "slow", ConsumeOptions.UNLIMITED);

@@ -61,6 +61,23 @@ class QueueCoreTest {
     }
 
     @Test
+    void aSingleActiveConsumerThatStopsListeningStaysActiveUntilItHoldsNothing() {
+        start(QueueOptions.builder().singleActiveConsumer(true).build());
+        Worker active = new Worker("a");
+        Worker next = new Worker("b");
+        arrive(2, 0, 0, NEVER);
+        active.poll(1);
+        next.poll(10);
+
+        active.listens = false;
+        active.send(Sync.Step.UPDATE, 0, List.of());
+        assertThat(next.got).isEmpty();
+
+        active.settle(0, Outcome.RELEASE);
+        assertThat(next.got).containsExactly(0L, 1L);
+    }
+
+    @Test
     void thePauseBeforeARetryDoublesUpToItsMaximum() {
         start(QueueOptions.builder().retryMillis(100).retryMillisMax(500).build());
         Worker worker = new Worker("a");
@@ -250,6 +267,7 @@ class QueueCoreTest {
     private final class Worker {
         final String id;
         final List<Long> got = new ArrayList<>();
+        boolean listens = true;
         ErrorCode refusal;
         long number;
         long lastGrant;
@@ -268,7 +286,7 @@ class QueueCoreTest {
         }
 
         void send(Sync.Step step, int room, List<Settlement> settlements) {
-            Sync sync = new Sync(id, id, ++number, step, true, false, lastGrant, room, settlements, List.of());
+            Sync sync = new Sync(id, id, ++number, step, listens, false, lastGrant, room, settlements, List.of());
             core.handle(new KeeperRequest.Consume(sync), this::onReply, now);
             decide();
         }
