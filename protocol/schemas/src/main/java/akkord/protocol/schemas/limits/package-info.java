@@ -1,4 +1,4 @@
-/** Reading and writing JSON, and counting work, within the limits that all formats share. Knows {@code schemas}. */
+/** Reading and writing JSON, and counting work, within the limits that all formats share. Knows {@code schemas} and the memory budget. */
 @NullMarked
 package akkord.protocol.schemas.limits;
 
