@@ -15,6 +15,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import akkord.protocol.grpc.v1.ListMqttClientsRequest;
 import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
 import akkord.protocol.grpc.v1.MqttRetainedLevel;
+import akkord.protocol.grpc.v1.MqttRoute;
+import akkord.protocol.grpc.v1.SetMqttRouteRequest;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.MqttMethods;
 import akkord.sharding.client.ServerAddress;
@@ -481,6 +483,32 @@ class MqttTest {
         node.run("mqtt", "route", "remove", "sensors/+/temp").succeeded();
 
         assertThat(connect(client("offline").persistent()).payloads(1)).containsExactly("21");
+    }
+
+    @Test
+    void aPublishersMessagesKeepTheirOrderAcrossTopics() {
+        for (String name : List.of("left", "right"))
+            admin.call(
+                    MqttMethods.SET_ROUTE,
+                    SetMqttRouteRequest.newBuilder()
+                            .setRoute(MqttRoute.newBuilder()
+                                    .setFilter("zigzag/" + name)
+                                    .setTopic(name))
+                            .build());
+        connect(client("zigzag").persistent()).subscribe("zigzag/#", 1).disconnect();
+        MqttSocket publisher = connect(client("zigzagger").persistent());
+
+        for (int number = 0; number < 60; number++) {
+            String topic = "zigzag/" + List.of("left", "right", "other").get(number % 3);
+            if (number < 10) publisher.publish(topic, "" + number, 2, false);
+            else publisher.write(publisher.publishPacket(topic, "" + number, 2, number, Bytes.of()));
+        }
+        for (int number = 10; number < 60; number++) publisher.expect(PUBACK, number);
+
+        assertThat(connect(client("zigzag").persistent()).take(60))
+                .allSatisfy(message -> assertThat(message.property(0x26)).isEmpty())
+                .extracting(message -> message.payload)
+                .isEqualTo(numbers(60));
     }
 
     @Test

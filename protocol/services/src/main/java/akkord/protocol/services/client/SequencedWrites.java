@@ -16,6 +16,7 @@ public interface SequencedWrites {
      * Appends the record with {@code acks=all}, unless the partition has these numbers already, and retries across leader changes.
      *
      * @param sequence 0 for the producer's first record in the partition; use the next only when this one is written
+     * @return the offset, or -1 if the record was written long before and its offset is unknown
      */
-    CompletionStage<?> append(TopicPartition partition, NewRecord record, long producerId, int sequence);
+    CompletionStage<Long> append(TopicPartition partition, NewRecord record, long producerId, int sequence);
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.services.fanout;
 
+import akka.actor.Cancellable;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
@@ -13,6 +14,7 @@ import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import akkord.protocol.services.fanout.core.Inbox;
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
 import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,8 @@ public final class FanOut implements AutoCloseable {
     /** Guarded by its own monitor. A follower's lock may be held when it is taken, but not the reverse. */
     private final Dispatcher dispatcher;
 
+    private final Cancellable checks;
+
     private int openScans;
 
     /** Guarded by this. */
@@ -54,6 +58,9 @@ public final class FanOut implements AutoCloseable {
         this.reader = reader;
         this.context = context;
         this.dispatcher = dispatcher;
+        FanOutSettings settings = context.settings();
+        int checksMax = Ints.saturatedCast(settings.orderWaitMax().dividedBy(settings.checkInterval()));
+        checks = context.atEachCheck(() -> run(rules -> rules.checkWaits(checksMax)));
     }
 
     /**
@@ -135,6 +142,7 @@ public final class FanOut implements AutoCloseable {
 
     @Override
     public void close() {
+        checks.cancel();
         setTopics(Map.of());
     }
 

@@ -10,6 +10,7 @@ record FanOutSettings(
         int fetchBytes,
         int scansMax,
         Duration checkInterval,
+        Duration orderWaitMax,
         Duration retryAfter) {
 
     static FanOutSettings from(Config reader) {
@@ -19,6 +20,7 @@ record FanOutSettings(
                 Math.toIntExact(reader.getBytes("fetch-size")),
                 reader.getInt("scans-max"),
                 reader.getDuration("check-interval"),
+                reader.getDuration("order-wait-max"),
                 reader.getDuration("retry-after"));
     }
 }

@@ -15,6 +15,7 @@ import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.HeldBytes;
 import akkord.protocol.services.fanout.core.Inbox;
+import akkord.protocol.services.fanout.core.Ordering;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -93,8 +94,9 @@ public final class SharedReader {
      *
      * @param naming gives a record's name from its topic's name and the record; null hides the record from all subscribers
      */
-    public FanOut fanOut(FilterSyntax syntax, BiFunction<String, FetchedRecord, @Nullable String> naming) {
-        return new FanOut(this, context, new Dispatcher(syntax, naming, held));
+    public FanOut fanOut(
+            FilterSyntax syntax, BiFunction<String, FetchedRecord, @Nullable String> naming, Ordering ordering) {
+        return new FanOut(this, context, new Dispatcher(syntax, naming, ordering, held));
     }
 
     /** Reads a topic from its beginning, for a door that keeps its state in a compacted topic. Checks no rights. */
@@ -131,7 +133,7 @@ public final class SharedReader {
         synchronized (byKey) {
             InUse used = byKey.computeIfAbsent(key, first -> {
                 FanOut fanOut =
-                        fanOut(key.syntax(), (topic, record) -> record.getKey().toStringUtf8());
+                        fanOut(key.syntax(), (topic, record) -> record.getKey().toStringUtf8(), Ordering.NONE);
                 fanOut.setTopics(Map.of(key.topic(), Map.of()));
                 return new InUse(fanOut);
             });

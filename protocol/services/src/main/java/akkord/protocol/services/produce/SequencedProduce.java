@@ -16,7 +16,7 @@ public record SequencedProduce(ProduceCall produce) implements SequencedWrites {
     }
 
     @Override
-    public CompletionStage<?> append(TopicPartition partition, NewRecord record, long producerId, int sequence) {
+    public CompletionStage<Long> append(TopicPartition partition, NewRecord record, long producerId, int sequence) {
         ProduceRequest request = ProduceRequest.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
@@ -24,6 +24,9 @@ public record SequencedProduce(ProduceCall produce) implements SequencedWrites {
                 .addRecords(record)
                 .build();
         return CompletableFuture.completedFuture(request)
-                .thenCompose(one -> produce.produce(one, producerId, sequence));
+                .thenCompose(one -> produce.produce(one, producerId, sequence))
+                .thenApply(response -> response.getPositionsCount() == 0
+                        ? -1
+                        : response.getPositions(0).getOffset());
     }
 }

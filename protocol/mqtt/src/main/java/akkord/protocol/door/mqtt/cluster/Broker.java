@@ -4,6 +4,7 @@ import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
@@ -24,6 +25,8 @@ import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -62,6 +65,7 @@ public final class Broker {
     private @Nullable CompletableFuture<Void> loading;
     private volatile @Nullable Cancellable timer;
     private volatile boolean isStopped;
+    private volatile Set<String> readTopics = Set.of();
 
     /** Used on the serial executor only. */
     private long sweeps;
@@ -87,7 +91,11 @@ public final class Broker {
         retained = new RetainedStore(settings.retainedBytesMax());
         log = new MessageLog(writers, services.sequencedWrites(), metadata, new TopicConfigs(live), state::routes);
         nodes = new LiveNodes(nodeId, metadata, settings.nodeTimeout(), state.nodes());
-        fanOut = services.sharedReader().fanOut(FilterSyntax.MQTT, (topic, record) -> mqttTopic(store, topic, record));
+        fanOut = services.sharedReader()
+                .fanOut(
+                        FilterSyntax.MQTT,
+                        (topic, record) -> mqttTopic(store, topic, record),
+                        new PublisherOrder(this::isRead));
         upkeep = new SessionUpkeep(
                 new Reaper(nodes, state::isWatched, settings.claimTimeout().toMillis()), state, log, serial);
         shares = new SharedSubscriptions(
@@ -221,8 +229,19 @@ public final class Broker {
         long removedAfterMillis =
                 System.currentTimeMillis() - settings.backlogRetention().toMillis();
         synchronized (fanOut) {
-            if (!isStopped) fanOut.setTopics(state.routes().topicsToRead(removedAfterMillis));
+            if (isStopped) return;
+            Map<String, Map<TopicIdPartition, Long>> floors = state.routes().topicsToRead(removedAfterMillis);
+            readTopics = floors.keySet();
+            fanOut.setTopics(floors);
         }
+    }
+
+    private boolean isRead(TopicIdPartition partition) {
+        return metadata.image()
+                .topic(partition.topic())
+                .filter(topic -> readTopics.contains(topic.name())
+                        && partition.partition() < topic.partitions().size())
+                .isPresent();
     }
 
     private void sweepSoon() {

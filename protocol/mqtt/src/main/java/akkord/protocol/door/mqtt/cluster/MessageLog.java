@@ -16,6 +16,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.common.TopicConfigs;
+import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -73,8 +74,14 @@ public final class MessageLog {
                         + " (max.message.bytes)");
     }
 
-    public void append(Message message, Lane lane, Consumer<Outcome> done) {
-        writers.write(partitionOf(message), List.of(MessageRecords.record(message)), lane, done);
+    public void append(
+            Message message,
+            TopicPartition partition,
+            List<Predecessor> predecessors,
+            Lane lane,
+            Consumer<Outcome> done) {
+        writers.write(
+                partition, List.of(PublisherOrder.after(predecessors, MessageRecords.record(message))), lane, done);
     }
 
     public void retain(Message message, Lane lane, Consumer<Outcome> done) {
@@ -88,25 +95,32 @@ public final class MessageLog {
         return sequenced.newProducerId();
     }
 
-    public void appendOnce(Message message, MqttSlot slot, Consumer<Outcome> done) {
+    public void appendOnce(Message message, MqttSlot slot, List<Predecessor> predecessors, Consumer<Outcome> done) {
         TopicPartition partition = new TopicPartition(slot.getTopic(), slot.getPartition());
         if (metadata.image().partition(partition).isEmpty()) {
             done.accept(Writers.missing(slot.getTopic()));
             return;
         }
         sequenced
-                .append(partition, MessageRecords.record(message), slot.getProducerId(), slot.getSequence())
-                .whenComplete((written, failure) -> done.accept(
-                        failure == null ? Outcome.WRITTEN : PartitionWriter.outcome(CallFailure.of(failure))));
+                .append(
+                        partition,
+                        PublisherOrder.after(predecessors, MessageRecords.record(message)),
+                        slot.getProducerId(),
+                        slot.getSequence())
+                .whenComplete((offset, failure) -> done.accept(
+                        failure == null
+                                ? new Outcome.Written(offset)
+                                : PartitionWriter.outcome(CallFailure.of(failure))));
     }
 
     public void publishWill(Message will, Consumer<Outcome> done) {
         Lane lane = new Lane();
-        if (!will.retain()) append(will, lane, done);
+        Runnable append = () -> append(will, partitionOf(will), List.of(), lane, done);
+        if (!will.retain()) append.run();
         else
             retain(will, lane, retained -> {
                 if (retained instanceof Outcome.Unknown) done.accept(retained);
-                else append(will, lane, done);
+                else append.run();
             });
     }
 }

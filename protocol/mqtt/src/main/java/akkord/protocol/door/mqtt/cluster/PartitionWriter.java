@@ -111,10 +111,13 @@ final class PartitionWriter {
     }
 
     private static Outcome outcome(Receipt receipt) {
-        for (Receipt.Entry entry : receipt.entries())
+        long offset = -1;
+        for (Receipt.Entry entry : receipt.entries()) {
             if (entry instanceof Receipt.Failed failed)
                 return new Outcome.Unknown(failed.why().getMessage());
-        return Outcome.WRITTEN;
+            if (entry instanceof Receipt.Written written) offset = Math.max(offset, written.offset());
+        }
+        return new Outcome.Written(offset);
     }
 
     private void finish(List<Pending> batch, Outcome outcome) {

@@ -23,6 +23,7 @@ final class ClientPublishing implements Publishing {
     private final ClientAccess access;
     private final Executor loop;
     private final Lane lane = new Lane();
+    private @Nullable OrderedWrites writes;
     private long producerId = NO_PRODUCER;
     private Map<TopicPartition, Integer> nextSequences = Map.of();
 
@@ -47,7 +48,11 @@ final class ClientPublishing implements Publishing {
 
     @Override
     public void append(Message message, Consumer<Outcome> done) {
-        broker.log().append(message, lane, onLoop(done));
+        TopicPartition partition = broker.log().partitionOf(message);
+        writes().write(
+                        partition,
+                        (predecessors, report) -> broker.log().append(message, partition, predecessors, lane, report),
+                        done);
     }
 
     @Override
@@ -73,19 +78,28 @@ final class ClientPublishing implements Publishing {
     /** Only a written message uses up its sequence number. After any other outcome the next slot gets a new producer id. */
     @Override
     public void appendOnce(Message message, MqttSlot slot, Consumer<Outcome> done) {
-        broker.log().appendOnce(message, slot, onLoop(outcome -> {
-            if (slot.getProducerId() == producerId) {
-                if (outcome instanceof Outcome.Written && slot.getSequence() < Integer.MAX_VALUE)
-                    nextSequences.put(new TopicPartition(slot.getTopic(), slot.getPartition()), slot.getSequence() + 1);
-                else producerId = NO_PRODUCER;
-            }
-            done.accept(outcome);
-        }));
+        TopicPartition partition = new TopicPartition(slot.getTopic(), slot.getPartition());
+        writes().write(
+                        partition,
+                        (predecessors, report) -> broker.log().appendOnce(message, slot, predecessors, report),
+                        outcome -> {
+                            if (slot.getProducerId() == producerId) {
+                                if (outcome instanceof Outcome.Written && slot.getSequence() < Integer.MAX_VALUE)
+                                    nextSequences.put(partition, slot.getSequence() + 1);
+                                else producerId = NO_PRODUCER;
+                            }
+                            done.accept(outcome);
+                        });
     }
 
     @Override
     public void publishWill(Message will, Consumer<Outcome> done) {
         broker.log().publishWill(will, onLoop(done));
+    }
+
+    private OrderedWrites writes() {
+        if (writes == null) writes = new OrderedWrites(broker, loop);
+        return writes;
     }
 
     private MqttSlot slot(Message message, int packetId) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Converts between messages and records. The topic is the key, the payload is the value, and everything else is in headers. */
 public final class MessageRecords {
 
+    /** The header that orders a message after those in other partitions. */
+    public static final String AFTER = "mqtt-after";
+
     private static final String OWN_PREFIX = "mqtt-";
     private static final String QOS = "mqtt-qos";
     private static final String RETAIN = "mqtt-retain";
@@ -105,7 +108,7 @@ public final class MessageRecords {
                             Math.min(MessageHeaders.NUMBER_MAX, Objects.requireNonNullElse(Longs.tryParse(value), 0L)));
                 case MessageHeaders.CONTENT_TYPE -> contentType = value;
                 case MessageHeaders.REPLY_TO -> responseTopic = TopicFilters.isName(value) ? value : null;
-                case MessageHeaders.CORRELATION_ID -> {}
+                case MessageHeaders.CORRELATION_ID, AFTER -> {}
                 default -> {
                     String own = text(copyFromUtf8(name.startsWith(ESCAPE) ? name.substring(ESCAPE.length()) : name));
                     if (own != null) user.add(new UserProperty(own, value));

@@ -15,6 +15,7 @@ import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.HeldBytes;
+import akkord.protocol.services.fanout.core.Ordering;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -71,7 +72,10 @@ final class Node implements Nodes {
         toRetained = world.channel(() -> !isFrozen);
         reaper = new Reaper(this, connections::containsKey, CLAIM_TIMEOUT_MILLIS);
         dispatcher = new Dispatcher(
-                FilterSyntax.MQTT, (topic, record) -> record.getKey().toStringUtf8(), new HeldBytes(8000, 2000));
+                FilterSyntax.MQTT,
+                (topic, record) -> record.getKey().toStringUtf8(),
+                Ordering.NONE,
+                new HeldBytes(8000, 2000));
         for (TopicIdPartition partition : Logs.PARTITIONS)
             dispatcher.addPartition("mqtt", partition, 0, log(partition).size());
         readState();

@@ -4,8 +4,6 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.services.fanout.core.Inbox.Registration;
-import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A partition's head is the offset up to which the node has read it. An inbox at the head gets records as they are appended. An
  * inbox that is full keeps the offset of the first record that it missed. Once it is empty it waits for a scan of the log, which also
  * serves all other inboxes that wait in the scanned range, until it is at the head again. When the node's memory limit is exceeded, the
- * inboxes that were polled least recently are emptied and moved back.
+ * inboxes that were polled least recently are emptied and moved back. The {@link Merger} orders records across partitions.
  *
  * <p>After each call the shell takes {@link #takeReady} and {@link #takeScans}. Not thread-safe.
  */
@@ -61,6 +59,8 @@ public final class Dispatcher {
     private final FilterSyntax syntax;
     private final BiFunction<String, FetchedRecord, @Nullable String> naming;
     private final HeldBytes held;
+    private final Ordering ordering;
+    private final Merger merger;
     private final FilterTrie<Registration> filters;
     private final Map<TopicIdPartition, Partition> partitions = new HashMap<>();
     private final Set<Inbox> inboxes = new HashSet<>();
@@ -72,11 +72,23 @@ public final class Dispatcher {
     private List<Runnable> ready = new ArrayList<>();
     private long fallbacks;
 
+    /** A head or an offset has moved, so a record that waits for a predecessor may be due. */
+    private boolean hasMoved;
+
     /** @param naming gives a record's name from its topic's name and the record; null hides the record from all subscribers */
-    public Dispatcher(FilterSyntax syntax, BiFunction<String, FetchedRecord, @Nullable String> naming, HeldBytes held) {
+    public Dispatcher(
+            FilterSyntax syntax,
+            BiFunction<String, FetchedRecord, @Nullable String> naming,
+            Ordering ordering,
+            HeldBytes held) {
         this.syntax = syntax;
         this.naming = naming;
+        this.ordering = ordering;
         this.held = held;
+        merger = new Merger(ordering, id -> {
+            Partition partition = partitions.get(id);
+            return partition == null ? null : partition.head;
+        });
         filters = new FilterTrie<>(syntax);
     }
 
@@ -85,10 +97,12 @@ public final class Dispatcher {
         if (partitions.containsKey(id)) return;
         Partition partition = new Partition(topic, id, floor, head);
         partitions.put(id, partition);
+        hasMoved = true;
         for (Inbox inbox : inboxes) place(inbox, partition, Objects.requireNonNullElse(inbox.offset(id), floor));
     }
 
     public void removeTopic(TopicId topic) {
+        hasMoved = true;
         for (Partition partition : List.copyOf(partitions.values())) {
             if (!partition.id.topic().equals(topic)) continue;
             partitions.remove(partition.id);
@@ -118,9 +132,8 @@ public final class Dispatcher {
         if (!inboxes.remove(inbox)) return;
         for (Registration each : inbox.registrations.values()) filters.remove(each.filter(), each);
         inbox.registrations.clear();
-        while (take(inbox) != null) {
-            // Releases the records.
-        }
+        holding.remove(inbox);
+        merger.takeAll(inbox, this::release);
         if (inbox.offsets != null)
             for (TopicIdPartition id : inbox.offsets.keySet()) {
                 Partition partition = partitions.get(id);
@@ -144,7 +157,12 @@ public final class Dispatcher {
 
     /** The next record, or null; the inbox is then reported as ready when it has one. */
     public @Nullable Match poll(Inbox inbox) {
-        Match match = take(inbox);
+        Match match = merger.take(inbox);
+        if (match != null) {
+            release(match);
+            holding.remove(inbox);
+            if (!inbox.isEmpty()) holding.add(inbox);
+        }
         inbox.isIdle = match == null;
         if (match == null && inbox.offsets != null)
             for (Map.Entry<TopicIdPartition, Long> own :
@@ -162,6 +180,9 @@ public final class Dispatcher {
         if (inbox.matches != null)
             for (Match match : inbox.matches)
                 position.merge(match.record().partition(), match.record().offset(), Math::min);
+        if (inbox.backlogs != null)
+            inbox.backlogs.forEach(
+                    (id, backlog) -> position.put(id, backlog.first().offset()));
         return position;
     }
 
@@ -178,15 +199,17 @@ public final class Dispatcher {
         makeRoom();
         long from = partition.head;
         partition.head = next;
+        hasMoved = true;
         if (!filters.isEmpty())
             for (FetchedRecord record : records) {
-                Offer offer = new Offer(partition, record);
-                if (offer.name != null)
-                    filters.match(offer.name, registration -> {
-                        Inbox inbox = registration.inbox();
-                        if (inbox.offset(id) == null && !offer.deliver(registration))
-                            inbox.setOffset(id, record.getOffset());
-                    });
+                String name = naming.apply(partition.topic, record);
+                if (name == null) continue;
+                Offer offer = new Offer(partition.topic, id, name, record);
+                filters.match(name, registration -> {
+                    Inbox inbox = registration.inbox();
+                    if (inbox.offset(id) == null && !deliver(offer, registration))
+                        inbox.setOffset(id, record.getOffset());
+                });
             }
         if (from <= next) serve(partition, from, records, next);
     }
@@ -229,10 +252,18 @@ public final class Dispatcher {
 
     /** The callbacks of the inboxes that had no record and now have one. */
     public List<Runnable> takeReady() {
+        if (hasMoved) merger.findDue(this::wake);
+        hasMoved = false;
         if (ready.isEmpty()) return List.of();
         List<Runnable> taken = ready;
         ready = new ArrayList<>();
         return taken;
+    }
+
+    /** Call at a fixed interval. A record waits this many calls for a predecessor that cannot be read. */
+    public void checkWaits(int checksMax) {
+        merger.check(checksMax);
+        hasMoved = true;
     }
 
     public int inboxes() {
@@ -258,6 +289,7 @@ public final class Dispatcher {
         Partition partition = partitions.get(scan.partition());
         if (partition == null) return null;
         partition.isScanning = false;
+        hasMoved = true;
         scansDue.add(partition);
         return partition;
     }
@@ -273,14 +305,15 @@ public final class Dispatcher {
         if (!theirs.isEmpty())
             for (FetchedRecord record : records) {
                 if (record.getOffset() >= next) break;
-                Offer offer = new Offer(partition, record);
-                if (offer.name != null)
-                    theirs.match(offer.name, registration -> {
-                        Inbox inbox = registration.inbox();
-                        boolean isDue = record.getOffset() >= Objects.requireNonNull(inbox.offset(partition.id))
-                                && !fullAt.containsKey(inbox);
-                        if (isDue && !offer.deliver(registration)) fullAt.put(inbox, record.getOffset());
-                    });
+                String name = naming.apply(partition.topic, record);
+                if (name == null) continue;
+                Offer offer = new Offer(partition.topic, partition.id, name, record);
+                theirs.match(name, registration -> {
+                    Inbox inbox = registration.inbox();
+                    boolean isDue = record.getOffset() >= Objects.requireNonNull(inbox.offset(partition.id))
+                            && !fullAt.containsKey(inbox);
+                    if (isDue && !deliver(offer, registration)) fullAt.put(inbox, record.getOffset());
+                });
             }
         for (Inbox inbox : served) place(inbox, partition, fullAt.getOrDefault(inbox, next));
     }
@@ -293,7 +326,7 @@ public final class Dispatcher {
             return;
         }
         inbox.setOffset(partition.id, offset);
-        if (!inbox.isIdle) return;
+        if (!inbox.isIdle || inbox.backlog(partition.id) != null) return;
         partition
                 .waiting
                 .computeIfAbsent(offset, first -> new LinkedHashSet<>())
@@ -318,8 +351,11 @@ public final class Dispatcher {
         while (held.isExceeded() && !holding.isEmpty()) {
             Inbox inbox = holding.iterator().next();
             Map<TopicIdPartition, Long> first = new HashMap<>();
-            for (Match match = take(inbox); match != null; match = take(inbox))
+            holding.remove(inbox);
+            merger.takeAll(inbox, match -> {
+                release(match);
                 first.putIfAbsent(match.record().partition(), match.record().offset());
+            });
             first.forEach((id, offset) -> {
                 Partition partition = partitions.get(id);
                 if (partition != null) place(inbox, partition, offset);
@@ -328,70 +364,33 @@ public final class Dispatcher {
         }
     }
 
-    private @Nullable Match take(Inbox inbox) {
-        ArrayDeque<Match> matches = inbox.matches;
-        if (matches == null) return null;
-        Match match = matches.remove();
-        long weight = match.record().weight();
-        inbox.bytes -= weight;
-        held.add(-MATCH_BYTES - (--match.record().holders == 0 ? weight : 0));
-        holding.remove(inbox);
-        if (matches.isEmpty()) inbox.matches = null;
-        else holding.add(inbox);
-        return match;
+    private void release(Match match) {
+        held.add(-MATCH_BYTES - (--match.record().holders == 0 ? match.record().weight() : 0));
     }
 
-    /** One record on its way to the inboxes. It is copied at the first delivery. */
-    private final class Offer {
-        final Partition partition;
-        final FetchedRecord record;
-        final @Nullable String name;
-
-        @Nullable
-        SharedRecord shared;
-
-        Offer(Partition partition, FetchedRecord record) {
-            this.partition = partition;
-            this.record = record;
-            name = naming.apply(partition.topic, record);
-        }
-
-        /** False if the inbox is full. An empty inbox takes a record of any size. */
-        @SuppressWarnings("ReferenceEquality") // an offer has one copy of its record
-        boolean deliver(Registration registration) {
-            Inbox inbox = registration.inbox();
-            ArrayDeque<Match> matches = inbox.matches;
-            if (matches == null) {
-                matches = new ArrayDeque<>(4);
-                inbox.matches = matches;
-                holding.add(inbox);
-            } else if (matches.getLast().record() == shared) {
-                Match last = matches.removeLast();
-                List<String> all = new ArrayList<>(last.filters());
-                all.add(registration.filter());
-                matches.add(new Match(last.record(), all));
-                return true;
-            } else if (inbox.bytes >= held.inboxBytesMax()) {
-                fallbacks++;
-                return false;
-            }
-            if (shared == null)
-                shared = new SharedRecord(partition.topic, partition.id, Objects.requireNonNull(name), copy(record));
-            matches.add(new Match(shared, registration.filters()));
-            inbox.bytes += shared.weight();
-            held.add(MATCH_BYTES + (shared.holders++ == 0 ? shared.weight() : 0));
-            if (inbox.isIdle) ready.add(inbox.onReady);
-            inbox.isIdle = false;
+    /** False if the inbox is full. An empty inbox takes a record of any size. Other partitions' backlogs do not count: they may wait for it. */
+    private boolean deliver(Offer offer, Registration registration) {
+        Inbox inbox = registration.inbox();
+        if (inbox.matches != null && offer.isIn(inbox.matches.getLast())) {
+            inbox.addToLastMatch(registration.filter());
             return true;
         }
+        Backlog backlog = inbox.backlog(offer.partition);
+        long bytes = inbox.bytes + (backlog == null ? 0 : backlog.bytes);
+        if (bytes > 0 && bytes >= held.inboxBytesMax()) {
+            fallbacks++;
+            return false;
+        }
+        SharedRecord shared = offer.share(ordering);
+        if (inbox.isEmpty()) holding.add(inbox);
+        inbox.addMatch(new Match(shared, registration.filters()));
+        held.add(MATCH_BYTES + (shared.holders++ == 0 ? shared.weight() : 0));
+        wake(inbox);
+        return true;
     }
 
-    /** A fetched record's key and value are views that would keep the whole buffer of the fetch alive. */
-    private static FetchedRecord copy(FetchedRecord record) {
-        try {
-            return FetchedRecord.parseFrom(record.toByteArray());
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException("protobuf reads what it writes", impossible);
-        }
+    private void wake(Inbox inbox) {
+        if (inbox.isIdle) ready.add(inbox.onReady);
+        inbox.isIdle = false;
     }
 }

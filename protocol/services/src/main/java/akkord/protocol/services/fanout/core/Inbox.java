@@ -2,9 +2,11 @@ package akkord.protocol.services.fanout.core;
 
 import akkord.protocol.domain.TopicIdPartition;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,12 @@ public final class Inbox {
     @Nullable
     ArrayDeque<Match> matches;
 
+    /** The weight of {@link #matches}. */
     long bytes;
+
+    /** Matches that are older than {@link #matches}, which the {@link Merger} has sorted by partition. */
+    @Nullable
+    Map<TopicIdPartition, Backlog> backlogs;
 
     /** The next offset in each partition in which the subscriber is not at the head. */
     @Nullable
@@ -37,6 +44,37 @@ public final class Inbox {
 
     Inbox(Runnable onReady) {
         this.onReady = onReady;
+    }
+
+    boolean isEmpty() {
+        return matches == null && backlogs == null;
+    }
+
+    void addMatch(Match match) {
+        if (matches == null) matches = new ArrayDeque<>(4);
+        matches.add(match);
+        bytes += match.record().weight();
+    }
+
+    void addToLastMatch(String filter) {
+        Match last = Objects.requireNonNull(matches).removeLast();
+        List<String> all = new ArrayList<>(last.filters());
+        all.add(filter);
+        matches.add(new Match(last.record(), all));
+    }
+
+    @Nullable
+    Match takeMatch() {
+        if (matches == null) return null;
+        Match match = matches.remove();
+        bytes -= match.record().weight();
+        if (matches.isEmpty()) matches = null;
+        return match;
+    }
+
+    @Nullable
+    Backlog backlog(TopicIdPartition partition) {
+        return backlogs == null ? null : backlogs.get(partition);
     }
 
     @Nullable

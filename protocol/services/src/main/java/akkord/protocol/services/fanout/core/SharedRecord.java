@@ -2,6 +2,8 @@ package akkord.protocol.services.fanout.core;
 
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.services.fanout.core.Ordering.Predecessor;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +22,19 @@ public final class SharedRecord {
     /** The number of inboxes that hold the record. */
     int holders;
 
-    public SharedRecord(String topic, TopicIdPartition partition, String name, FetchedRecord record) {
+    final List<Predecessor> predecessors;
+
+    SharedRecord(
+            String topic,
+            TopicIdPartition partition,
+            String name,
+            FetchedRecord record,
+            List<Predecessor> predecessors) {
         this.topic = topic;
         this.partition = partition;
         this.name = name;
         this.record = record;
+        this.predecessors = predecessors;
     }
 
     public String topic() {
@@ -58,6 +68,8 @@ public final class SharedRecord {
     }
 
     long weight() {
-        return record.getSerializedSize() + name.length() + OBJECTS_BYTES * (1L + record.getHeadersCount());
+        return record.getSerializedSize()
+                + name.length()
+                + OBJECTS_BYTES * (1L + record.getHeadersCount() + predecessors.size());
     }
 }

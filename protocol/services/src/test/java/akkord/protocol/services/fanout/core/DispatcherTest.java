@@ -143,7 +143,7 @@ class DispatcherTest {
 
     private Dispatcher dispatcher() {
         Dispatcher fresh = new Dispatcher(
-                FilterSyntax.AMQP, (topic, record) -> record.getKey().toStringUtf8(), held);
+                FilterSyntax.AMQP, (topic, record) -> record.getKey().toStringUtf8(), Ordering.NONE, held);
         fresh.addPartition("t", PARTITION, 0, 0);
         return fresh;
     }

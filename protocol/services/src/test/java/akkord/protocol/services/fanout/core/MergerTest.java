@@ -1,0 +1,177 @@
+package akkord.protocol.services.fanout.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.services.fanout.core.Dispatcher.Scan;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class MergerTest {
+
+    private static final int PARTITIONS = 3;
+    private static final int CHECKS_MAX = 3;
+
+    /** Three logs and one subscriber of the key "wanted". A record's value is its number among all records. */
+    private static final class World implements Ordering {
+        final List<List<FetchedRecord>> logs = IntStream.range(0, PARTITIONS)
+                .<List<FetchedRecord>>mapToObj(log -> new ArrayList<>())
+                .toList();
+        final List<List<Predecessor>> predecessors = new ArrayList<>();
+        final List<Integer> wanted = new ArrayList<>();
+        final List<Integer> received = new ArrayList<>();
+        final HeldBytes held = new HeldBytes(12_000, 3000);
+        final Dispatcher dispatcher = new Dispatcher(
+                FilterSyntax.MQTT, (topic, record) -> record.getKey().toStringUtf8(), this, held);
+        boolean isReady = true;
+        Inbox inbox;
+
+        World() {
+            for (int log = 0; log < PARTITIONS; log++) dispatcher.addPartition("t", id(log), 0, 0);
+            inbox = dispatcher.resume(Map.of(), List.of("wanted"), () -> isReady = true);
+        }
+
+        @Override
+        public List<Predecessor> predecessors(FetchedRecord record) {
+            return predecessors.get(number(record));
+        }
+
+        @Override
+        public boolean willBeRead(TopicIdPartition partition) {
+            return true;
+        }
+
+        void write(int log, String key) {
+            write(
+                    log,
+                    key,
+                    IntStream.range(0, PARTITIONS)
+                            .mapToObj(other ->
+                                    new Predecessor(id(other), logs.get(other).size() - 1))
+                            .toList());
+        }
+
+        void write(int log, String key, List<Predecessor> after) {
+            if (key.equals("wanted")) wanted.add(predecessors.size());
+            logs.get(log)
+                    .add(FetchedRecord.newBuilder()
+                            .setOffset(logs.get(log).size())
+                            .setKey(ByteString.copyFromUtf8(key))
+                            .setValue(ByteString.copyFromUtf8("" + predecessors.size()))
+                            .build());
+            predecessors.add(after);
+        }
+
+        void read(int log) {
+            List<FetchedRecord> all = logs.get(log);
+            dispatcher.append(
+                    id(log), all.subList(dispatcher.heads().get(id(log)).intValue(), all.size()), all.size());
+        }
+
+        boolean scan() {
+            List<Scan> scans = dispatcher.takeScans(1);
+            for (Scan scan : scans) {
+                List<FetchedRecord> all = logs.get(scan.partition().partition());
+                int next = Math.min(all.size(), (int) scan.from() + 10);
+                dispatcher.scanned(scan, all.subList((int) scan.from(), next), next);
+            }
+            return !scans.isEmpty();
+        }
+
+        /** Polls only after a wake-up, as a door does. */
+        void poll(int most) {
+            dispatcher.takeReady().forEach(Runnable::run);
+            for (int count = 0; isReady && count < most; count++) {
+                Match match = dispatcher.poll(inbox);
+                isReady = match != null;
+                if (match != null) received.add(number(match.record().record()));
+            }
+        }
+
+        void reconnect() {
+            Map<TopicIdPartition, Long> position = dispatcher.position(inbox);
+            dispatcher.close(inbox);
+            inbox = dispatcher.resume(position, List.of("wanted"), () -> isReady = true);
+            isReady = true;
+        }
+
+        void check(int times) {
+            for (int count = 0; count < times; count++) {
+                poll(Integer.MAX_VALUE);
+                dispatcher.checkWaits(CHECKS_MAX);
+            }
+            poll(Integer.MAX_VALUE);
+        }
+    }
+
+    @Test
+    void aSubscriberGetsOneWritersRecordsInOrderHoweverThePartitionsAreRead() {
+        for (int seed = 0; seed < 500; seed++) {
+            Random random = new Random(seed);
+            World world = new World();
+            for (int step = 0; step < 400; step++)
+                switch (random.nextInt(12)) {
+                    case 0, 1, 2, 3 ->
+                        world.write(random.nextInt(PARTITIONS), random.nextInt(3) == 0 ? "other" : "wanted");
+                    case 4, 5 -> world.read(random.nextInt(PARTITIONS));
+                    case 6, 7 -> world.scan();
+                    case 8 -> {
+                        if (random.nextInt(4) == 0) world.reconnect();
+                    }
+                    default -> world.poll(random.nextInt(1 + seed % 8));
+                }
+            for (int log = 0; log < PARTITIONS; log++) world.read(log);
+            world.poll(Integer.MAX_VALUE);
+            for (int scans = 0; scans < 1000 && world.scan(); scans++) world.check(CHECKS_MAX);
+
+            assertThat(world.received).as("seed %d", seed).isEqualTo(world.wanted);
+            assertThat(world.held.get()).as("seed %d", seed).isZero();
+        }
+    }
+
+    @Test
+    void recordsWaitOnlyOnceForAPartitionThatCannotBeRead() {
+        World world = new World();
+        world.write(0, "wanted");
+        world.write(1, "wanted");
+        world.read(1);
+
+        world.check(CHECKS_MAX - 1);
+        assertThat(world.received).isEmpty();
+        world.check(1);
+        world.write(0, "wanted");
+        world.write(1, "wanted");
+        world.read(1);
+        world.check(0);
+
+        assertThat(world.received).containsExactly(1, 3);
+    }
+
+    @Test
+    void recordsThatNameEachOtherAreDeliveredAfterTheWait() {
+        World world = new World();
+        world.write(0, "wanted", List.of(new Ordering.Predecessor(id(1), 0)));
+        world.write(1, "wanted");
+        world.read(0);
+        world.read(1);
+
+        world.check(CHECKS_MAX);
+
+        assertThat(world.received).containsExactlyInAnyOrder(0, 1);
+    }
+
+    private static TopicIdPartition id(int partition) {
+        return new TopicIdPartition(new TopicId(1, 1), partition);
+    }
+
+    private static int number(FetchedRecord record) {
+        return Integer.parseInt(record.getValue().toStringUtf8());
+    }
+}
