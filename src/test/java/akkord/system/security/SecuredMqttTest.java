@@ -63,7 +63,7 @@ class SecuredMqttTest {
                 settings.option(AUTHORIZER, "super.users=User:" + ADMIN, "akkord.security.audit=refused"),
                 "--mqtt-port=" + PORT);
         admin = Admin.create(settings.admin(node.kafkaServer()));
-        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker"))
+        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker", "clerk"))
             SecuredSettings.addUser(admin, user, "secret");
     }
 
@@ -198,6 +198,24 @@ class SecuredMqttTest {
             producer.send(new ProducerRecord<>("jobs", "jobs/3", "last")).get();
 
             assertThat(worker.payloads(1)).containsExactly("last");
+        }
+    }
+
+    @Test
+    void aPrefixedAclDoesNotOpenTheQueueOfASharedSubscription() throws Exception {
+        admin.createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "mqtt", PatternType.PREFIXED),
+                        new AccessControlEntry("User:clerk", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+                .all()
+                .get();
+        String longTopic = "long/" + "x".repeat(300);
+        try (MqttSocket owner = open().connect(client("").login(ADMIN, ADMIN_PASSWORD));
+                Admin clerk = Admin.create(settings.login(node.kafkaServer(), "SCRAM-SHA-256", "clerk", "secret"))) {
+            owner.subscribe("$share/g/short", 1).subscribe("$share/g/" + longTopic, 1);
+            assertThat(owner.publish("short", "1").publish(longTopic, "2").payloads(2))
+                    .containsExactlyInAnyOrder("1", "2");
+
+            assertThat(clerk.listTopics().names().get()).containsExactly("mqtt");
         }
     }
 

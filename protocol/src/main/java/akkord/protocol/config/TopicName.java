@@ -19,6 +19,9 @@ public final class TopicName {
     /** The retained messages of all MQTT topics. */
     public static final String MQTT_RETAINED = "__mqtt_retained";
 
+    /** Begins the names of the topics that store the queues of MQTT's shared subscriptions. */
+    public static final String MQTT_SHARE_PREFIX = "mqtt--share-";
+
     private TopicName() {}
 
     /** Why {@code name} is no topic name: INVALID_TOPIC_EXCEPTION. */

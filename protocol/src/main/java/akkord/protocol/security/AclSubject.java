@@ -65,7 +65,8 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
     private static boolean holdsMqttState(Resource resource) {
         return resource.type() == ResourceType.TOPIC
                 && (resource.name().equals(TopicName.MQTT_STATE)
-                        || resource.name().equals(TopicName.MQTT_RETAINED));
+                        || resource.name().equals(TopicName.MQTT_RETAINED)
+                        || resource.name().startsWith(TopicName.MQTT_SHARE_PREFIX));
     }
 
     /** A resource that the pattern covers, and no narrower one does. */

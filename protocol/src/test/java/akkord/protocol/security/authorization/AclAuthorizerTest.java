@@ -74,7 +74,7 @@ class AclAuthorizerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"__mqtt_state", "__mqtt_retained"})
+    @CsvSource({"__mqtt_state", "__mqtt_retained", "mqtt--share-g-jobs---9c0f92d762727e8764699664"})
     void mqttsStateNeedsAnAclThatNamesItOrAlterOnTheCluster(String topic) {
         Resource state = Resource.topic(topic);
         ResourcePattern cluster = ResourcePattern.literal(ResourceType.CLUSTER, Resource.CLUSTER.name());

@@ -3,6 +3,7 @@ package akkord.protocol.door.mqtt.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.config.TopicName;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.grpc.v1.Header;
@@ -23,11 +24,12 @@ public final class ShareQueues {
 
     private ShareQueues() {}
 
+    /** The queue's topic begins with {@link TopicName#MQTT_SHARE_PREFIX}, which wildcard ACLs do not open. */
     public static String name(String sharedFilter) {
         String name = PREFIX + sharedFilter;
         return QueueName.refusal(name).isEmpty()
                 ? name
-                : PREFIX + Hashing.sha256().hashString(sharedFilter, UTF_8);
+                : PREFIX + "$share/" + Hashing.sha256().hashString(sharedFilter, UTF_8);
     }
 
     public static Message message(QueueMessage queued) {
