@@ -63,7 +63,7 @@ class SecuredMqttTest {
                 settings.option(AUTHORIZER, "super.users=User:" + ADMIN, "akkord.security.audit=refused"),
                 "--mqtt-port=" + PORT);
         admin = Admin.create(settings.admin(node.kafkaServer()));
-        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker", "clerk"))
+        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker", "clerk", "leaver"))
             SecuredSettings.addUser(admin, user, "secret");
     }
 
@@ -161,6 +161,25 @@ class SecuredMqttTest {
             assertThat(reader.write(Bytes.of(0xC0, 0)).read())
                     .extracting(each -> each.type, Packet::code)
                     .containsExactly(Packet.DISCONNECT, NOT_AUTHORIZED);
+        }
+    }
+
+    @Test
+    void aWillIsDroppedIfItsUserHasLostTheRightToPublishIt() throws Exception {
+        addAcl("leaver", AclPermissionType.ALLOW, AclOperation.WRITE, "mqtt");
+        try (MqttSocket owner =
+                open().connect(client("").login(ADMIN, ADMIN_PASSWORD)).subscribe("farewell/#", 1)) {
+            for (String name : List.of("dropped", "kept")) {
+                try (MqttSocket first = open();
+                        MqttSocket second = open()) {
+                    first.connect(
+                            client("leaver").will("farewell/" + name, name, 0).login("leaver", "secret"));
+                    if (name.equals("dropped")) mqtt("rule", "deny", "farewell/dropped", "--for-user=leaver");
+                    second.connect(client("leaver").login("leaver", "secret"));
+                }
+            }
+
+            assertThat(owner.payloads(1)).containsExactly("kept");
         }
     }
 

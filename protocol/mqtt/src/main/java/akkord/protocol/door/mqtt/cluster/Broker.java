@@ -89,7 +89,13 @@ public final class Broker {
         StateStore store = new StateStore(writers, settings.defaultTopic());
         state = store;
         retained = new RetainedStore(settings.retainedBytesMax());
-        log = new MessageLog(writers, services.sequencedWrites(), metadata, new TopicConfigs(live), state::routes);
+        log = new MessageLog(
+                writers,
+                services.sequencedWrites(),
+                metadata,
+                new TopicConfigs(live),
+                state::routes,
+                new WillRights(state, services.security().authorizer()));
         nodes = new LiveNodes(nodeId, metadata, settings.nodeTimeout(), state.nodes());
         fanOut = services.sharedReader()
                 .fanOut(

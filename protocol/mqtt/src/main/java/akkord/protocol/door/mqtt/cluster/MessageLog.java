@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes messages to the topics of their routes. Callbacks run on any thread, also inside the call. Checks no rights. */
+/** Writes messages to the topics of their routes. Callbacks run on any thread, also inside the call. Checks only the rights of wills. */
 public final class MessageLog {
 
     private final Writers writers;
@@ -32,18 +32,21 @@ public final class MessageLog {
     private final MetadataCache metadata;
     private final TopicConfigs configs;
     private final Supplier<Routes> routes;
+    private final WillRights wills;
 
     MessageLog(
             Writers writers,
             SequencedWrites sequenced,
             MetadataCache metadata,
             TopicConfigs configs,
-            Supplier<Routes> routes) {
+            Supplier<Routes> routes,
+            WillRights wills) {
         this.writers = writers;
         this.sequenced = sequenced;
         this.metadata = metadata;
         this.configs = configs;
         this.routes = routes;
+        this.wills = wills;
     }
 
     /** The client id chooses the partition, so that a publisher's messages keep their order across its MQTT topics. */
@@ -114,6 +117,11 @@ public final class MessageLog {
     }
 
     public void publishWill(Message will, Consumer<Outcome> done) {
+        Reason refusal = wills.refusal(will);
+        if (refusal != null) {
+            done.accept(new Outcome.Refused(refusal));
+            return;
+        }
         Lane lane = new Lane();
         Runnable append = () -> append(will, partitionOf(will), List.of(), lane, done);
         if (!will.retain()) append.run();

@@ -25,6 +25,6 @@ public interface Publishing {
     /** Appends the message unless this or another node has appended one with the same slot. */
     void appendOnce(Message message, MqttSlot slot, Consumer<Outcome> done);
 
-    /** Retains and appends the will of an earlier connection. Its rights were checked when that client connected. */
+    /** Retains and appends the will of an earlier connection, unless its user has lost the right to publish it. */
     void publishWill(Message will, Consumer<Outcome> done);
 }

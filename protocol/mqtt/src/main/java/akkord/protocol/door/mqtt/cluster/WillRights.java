@@ -1,0 +1,43 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ReasonCode;
+import akkord.protocol.door.mqtt.state.AccessRules.Filters;
+import akkord.protocol.door.mqtt.state.Owner;
+import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
+import com.google.common.base.Splitter;
+import com.google.common.net.InetAddresses;
+import org.jspecify.annotations.Nullable;
+
+/** Checks a will when it is published, on any node, against the current rights of the user that its connection has stored. */
+record WillRights(StateStore state, Authorizer authorizer) {
+
+    @Nullable
+    Reason refusal(Message will) {
+        Owner owner = state.sessions().get(will.publisher()).current();
+        // Only a node that was taken for dead gets here after the session has ended, and its will is a repetition.
+        if (owner == null) return null;
+        String host =
+                Splitter.on('%').split(owner.presence().getAddress()).iterator().next();
+        Caller caller = new Caller(
+                owner.presence().getPrincipal(),
+                InetAddresses.forString(InetAddresses.isInetAddress(host) ? host : "0.0.0.0"),
+                false);
+        Filters filters = state.rules().toPublish(caller, will.publisher());
+        Rights rights = authorizer.rights(caller, "MQTT");
+        Resource topic = Resource.topic(state.routes().topicOf(will.topic()));
+        boolean isAllowed = !filters.deniesAll(will.topic())
+                && ((filters.allowsAll(will.topic()) && !rights.denies(Operation.WRITE, topic))
+                        || rights.authorize(Operation.WRITE, topic));
+        return isAllowed
+                ? null
+                : new Reason(
+                        ReasonCode.NOT_AUTHORIZED,
+                        Reason.quoted(caller.principal()) + " may no longer publish to " + Reason.quoted(will.topic()));
+    }
+}
