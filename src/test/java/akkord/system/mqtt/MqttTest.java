@@ -34,6 +34,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -64,11 +66,12 @@ class MqttTest {
 
     private static RunningNode node;
     private static AkkordClient admin;
+    private static Packet earlyConnAck;
 
     private final List<MqttSocket> sockets = new ArrayList<>();
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
+    static void start(@TempDir Path folder) throws Exception {
         node = RunningNode.start(
                 folder.resolve("node"),
                 "--mqtt-port=" + PORT,
@@ -79,11 +82,32 @@ class MqttTest {
                 "-Dakkord.mqtt.retained-size-max=3MiB",
                 "-Dakkord.shared-reader.inbox-size-max=64KiB");
         admin = new AkkordClient(ServerAddress.parse(node.server()), WITHIN);
+        connectWhileAnotherApplicationHasTheDefaultTopic();
         Eventually.holds("the topics are created", WITHIN, () -> {
             try (MqttSocket first = MqttSocket.open(PORT)) {
                 return first.tryConnect(client("")).code() == 0;
             }
         });
+    }
+
+    /** Only a node that has never served MQTT can show this. */
+    private static void connectWhileAnotherApplicationHasTheDefaultTopic() throws Exception {
+        Map<String, Object> kafka = Map.of("bootstrap.servers", node.kafkaServer());
+        try (Admin topics = Admin.create(kafka);
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(kafka, new StringSerializer(), new StringSerializer());
+                MqttSocket early = MqttSocket.open(PORT)) {
+            topics.createTopics(List.of(new NewTopic("mqtt", 1, (short) 1)))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>("mqtt", "older")).get();
+            earlyConnAck = early.tryConnect(client(""));
+            topics.deleteTopics(List.of("mqtt")).all().get();
+            Eventually.holds(
+                    "the topic is deleted",
+                    WITHIN,
+                    () -> !topics.listTopics().names().get().contains("mqtt"));
+        }
     }
 
     @AfterAll
@@ -483,6 +507,12 @@ class MqttTest {
         node.run("mqtt", "route", "remove", "sensors/+/temp").succeeded();
 
         assertThat(connect(client("offline").persistent()).payloads(1)).containsExactly("21");
+    }
+
+    @Test
+    void anotherApplicationsTopicDoesNotBecomeTheDefaultTopic() {
+        assertThat(earlyConnAck.code()).isEqualTo(0x88);
+        assertThat(earlyConnAck.reason()).contains("akkord.mqtt.default-topic");
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.time.Duration;
 public record MqttSettings(
         SessionSettings session,
         String defaultTopic,
+        boolean isDefaultTopicChosen,
         int replicationFactor,
         int clientIdCharsMax,
         int routesMax,
@@ -36,13 +37,15 @@ public record MqttSettings(
     /** @param stateBytesMax the memory for sessions and retained messages together, unless the settings say otherwise */
     static MqttSettings from(Config root, boolean hasAuthorizer, long stateBytesMax) {
         Config mqtt = root.getConfig("akkord.mqtt");
-        String defaultTopic = mqtt.getString("default-topic");
+        String chosenTopic = mqtt.getString("default-topic");
+        String defaultTopic = chosenTopic.isEmpty() ? "mqtt" : chosenTopic;
         TopicName.refusal(defaultTopic).ifPresent(why -> {
             throw new ConfigException.BadValue("akkord.mqtt.default-topic", why.message());
         });
         return new MqttSettings(
                 session(mqtt, hasAuthorizer),
                 defaultTopic,
+                !chosenTopic.isEmpty(),
                 number(mqtt, "replication-factor", 1, Short.MAX_VALUE),
                 mqtt.getInt("client-id-length-max"),
                 mqtt.getInt("routes-max"),

@@ -1,6 +1,7 @@
 package akkord.protocol.door.mqtt.cluster;
 
 import akkord.protocol.config.TopicName;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.metadata.MetadataCache;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 /** Creates the topics that MQTT needs. */
 public final class MqttTopics {
@@ -54,14 +56,38 @@ public final class MqttTopics {
         return exists(STATE) && exists(RETAINED) && exists(settings.defaultTopic());
     }
 
-    /** Fails if the topic of the state or of the retained messages exists and is not compacted. */
+    /** Fails if the topic of the state or of the retained messages exists and is not compacted, or the default topic is in other use. */
     CompletionStage<Void> createAll() {
         requireCompacted();
-        return CompletableFuture.allOf(
+        return requireUnusedDefaultTopic()
+                .thenCompose(unused -> CompletableFuture.allOf(
                         create(STATE, 1, COMPACTED),
                         create(RETAINED, 1, COMPACTED),
-                        create(settings.defaultTopic(), 0, Map.of()))
+                        create(settings.defaultTopic(), 0, Map.of())))
                 .thenRun(this::requireCompacted);
+    }
+
+    /** Devices would write into another application's topic, and subscribers would get its records. */
+    private CompletionStage<Void> requireUnusedDefaultTopic() {
+        String name = settings.defaultTopic();
+        TopicImage topic = metadata.image().topics().get(name);
+        if (topic == null || settings.isDefaultTopicChosen() || wasUsed())
+            return CompletableFuture.completedFuture(null);
+        List<TopicPartition> partitions = IntStream.range(0, topic.partitions().size())
+                .mapToObj(number -> new TopicPartition(name, number))
+                .toList();
+        return node.topics().allBounds(partitions).thenAccept(all -> {
+            if (!wasUsed() && all.values().stream().anyMatch(bounds -> bounds.end() > 0))
+                throw Status.FAILED_PRECONDITION
+                        .withDescription("topic " + name
+                                + " already has records of another application: set akkord.mqtt.default-topic to another name, or to "
+                                + name + " to share it with MQTT's clients")
+                        .asRuntimeException();
+        });
+    }
+
+    private boolean wasUsed() {
+        return exists(STATE) || exists(RETAINED);
     }
 
     /** Either a restore is still filling such a topic, or a client has created it, and retention would delete the state. */
