@@ -516,7 +516,7 @@ class MqttTest {
     }
 
     @Test
-    void aPublishersMessagesKeepTheirOrderAcrossTopics() {
+    void aPublishersMessagesKeepTheirOrderAcrossTopics() throws Exception {
         for (String name : List.of("left", "right"))
             admin.call(
                     MqttMethods.SET_ROUTE,

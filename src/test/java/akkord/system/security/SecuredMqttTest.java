@@ -238,6 +238,40 @@ class SecuredMqttTest {
         }
     }
 
+    @Test
+    void aClientIsTheUserOfItsCertificate(@TempDir Path folder) throws Exception {
+        int port = Ports.free();
+        SecuredSettings own = new SecuredSettings(folder);
+        String option = own.option(
+                AUTHORIZER,
+                "super.users=User:meter",
+                "listener.security.protocol.map=MAIN:SSL",
+                "ssl.client.auth=requested",
+                "ssl.principal.mapping.rules=RULE:^CN=(.*),O=Tests$/$1/");
+        Authority.Issued meter = own.authority().issue("meter");
+        try (RunningNode mutual = RunningNode.start(folder.resolve("node"), option, "--mqtt-port=" + port);
+                MqttSocket known = certified(own, port, meter);
+                MqttSocket other = certified(own, port, own.authority().issue("other"));
+                MqttSocket anonymous = new MqttSocket(own.authority().connect("127.0.0.1:" + port, Map.of()))
+                        .connect(client("").login("meter", "ignored"))) {
+            assertThat(known.subscribe("power", 1).publish("power", "5 W").payloads(1))
+                    .containsExactly("5 W");
+            for (MqttSocket refused : List.of(other, anonymous))
+                assertThat(refused.tryPublish("power", "forged", Bytes.of()).code())
+                        .isEqualTo(NOT_AUTHORIZED);
+        }
+    }
+
+    private static MqttSocket certified(SecuredSettings own, int port, Authority.Issued certificate)
+            throws IOException {
+        Map<String, String> key = Map.of(
+                "ssl.keystore.type",
+                "PEM",
+                "ssl.keystore.location",
+                certificate.store().toString());
+        return new MqttSocket(own.authority().connect("127.0.0.1:" + port, key)).connect(client(""));
+    }
+
     private static void addAcl(String user, AclPermissionType permission, AclOperation operation, String topic)
             throws Exception {
         admin.createAcls(List.of(new AclBinding(
