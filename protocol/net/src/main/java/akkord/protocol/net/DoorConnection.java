@@ -49,9 +49,9 @@ public final class DoorConnection {
     private final @Nullable ChannelTls tls;
     private final @Nullable WebSocketPeer webSocket;
     private final InetSocketAddress remote;
-    private final Set<Object> pauses = new HashSet<>(2);
-    private final Mute mute;
     private final IncomingFrame incoming;
+    private Set<Object> pauses = Set.of();
+    private @Nullable Mute mute;
     private @Nullable SslHandler encryption;
     private Runnable onLoggedIn = () -> {};
     private Runnable onStop = this::close;
@@ -69,11 +69,11 @@ public final class DoorConnection {
         this.tls = tls;
         this.webSocket = webSocket;
         remote = (InetSocketAddress) channel.remoteAddress();
-        mute = new Mute(channel, () -> setPaused(Mute.class, false));
+
         incoming = new IncomingFrame(
                 port.memory(), executor(), waits -> setPaused(IncomingFrame.class, waits), () -> abort(STALLED));
         channel.closeFuture().addListener(closed -> {
-            mute.lift();
+            if (mute != null) mute.lift();
             incoming.close();
         });
     }
@@ -155,6 +155,7 @@ public final class DoorConnection {
     /** Ends the deadline of the login. */
     public void loggedIn() {
         onLoggedIn.run();
+        onLoggedIn = () -> {};
         if (webSocket != null) webSocket.onLoggedIn().run();
     }
 
@@ -169,8 +170,12 @@ public final class DoorConnection {
 
     /** The socket is not read while any reason is set. Bytes that were read already may still arrive. */
     public void setPaused(Object reason, boolean isPaused) {
-        if (isPaused ? pauses.add(reason) : pauses.remove(reason))
-            channel.config().setAutoRead(isClosing || pauses.isEmpty());
+        if (isPaused == pauses.contains(reason)) return;
+        Set<Object> next = new HashSet<>(pauses);
+        if (isPaused) next.add(reason);
+        else next.remove(reason);
+        pauses = next.isEmpty() ? Set.of() : next;
+        channel.config().setAutoRead(isClosing || pauses.isEmpty());
     }
 
     /** While the node does not read, a missing heartbeat is not the client's fault. */
@@ -179,6 +184,8 @@ public final class DoorConnection {
     }
 
     void pauseFor(long nanos) {
+        if (nanos <= 0) return;
+        if (mute == null) mute = new Mute(channel, () -> setPaused(Mute.class, false));
         mute.atLeastFor(nanos);
         setPaused(Mute.class, mute.isOn());
     }

@@ -12,6 +12,7 @@ import akkord.protocol.websocket.WebSocketSession;
 import com.typesafe.config.Config;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -50,7 +51,11 @@ public final class DoorListener {
     /** An estimate; BoringSSL keeps most of a connection's state outside the heap. */
     private static final long TLS_BYTES = 14 << 10;
 
+    /** Netty's default, which an allocator that the connections share does not get by itself. */
+    private static final int READS_IN_A_ROW_MAX = 16;
+
     private final DoorPort port;
+    private final long connectionBytes;
     private final Consumer<DoorConnection> onConnection;
     private final Transport transport;
     private final EventLoopGroup loops;
@@ -68,7 +73,13 @@ public final class DoorListener {
 
     /** @param onConnection adds the door's handlers to the end of the pipeline; runs on the connection's event loop */
     public DoorListener(DoorPort port, Consumer<DoorConnection> onConnection) {
+        this(port, CONNECTION_BYTES, onConnection);
+    }
+
+    /** @param connectionBytes the heap of a connection without TLS, for a door that counts everything beyond it */
+    public DoorListener(DoorPort port, long connectionBytes, Consumer<DoorConnection> onConnection) {
         this.port = port;
+        this.connectionBytes = connectionBytes;
         this.onConnection = onConnection;
         Config own = port.config().getConfig("akkord.doors");
         int threads = own.getInt("event-loops");
@@ -116,6 +127,9 @@ public final class DoorListener {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_IN_A_ROW_MAX))
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
@@ -143,7 +157,7 @@ public final class DoorListener {
             @Override
             protected void initChannel(Channel registered) {
                 // The HTTP port has applied the quota on new connections.
-                accept(new DoorConnection(channel, port, closeTimeout, null, peer), CONNECTION_BYTES);
+                accept(new DoorConnection(channel, port, closeTimeout, null, peer), connectionBytes);
             }
         });
         return channel.start();
@@ -158,7 +172,7 @@ public final class DoorListener {
         }
         connection.pauseFor(delayNanos.getAsLong());
         if (tls != null && startsWithTls) connection.startTls();
-        accept(connection, CONNECTION_BYTES + (tls == null ? 0 : TLS_BYTES));
+        accept(connection, connectionBytes + (tls == null ? 0 : TLS_BYTES));
     }
 
     private void accept(DoorConnection connection, long heapBytes) {

@@ -3,6 +3,7 @@ package akkord.protocol.net;
 import akkord.protocol.security.authentication.AuthenticationBounds;
 import akkord.protocol.security.authentication.UnauthenticatedConnections;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -33,10 +34,14 @@ public final class PendingLogins {
             unauthenticated.remove(channel);
         };
         Optional<Channel> displaced = unauthenticated.add(channel, address, bounds.connectionsMax());
-        channel.closeFuture().addListener(closed -> leave.run());
+        ChannelFutureListener onClose = closed -> leave.run();
+        channel.closeFuture().addListener(onClose);
         displaced.ifPresent(
                 one -> close(one, "it has not logged in, and " + bounds.connectionsMax() + " others wait to"));
-        return leave;
+        return () -> {
+            channel.closeFuture().removeListener(onClose);
+            leave.run();
+        };
     }
 
     private static void close(Channel channel, String why) {

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts in the memory budget what a flush leaves in a channel's outbound buffer. A client that keeps up never takes the budget's
@@ -20,14 +21,19 @@ final class UnsentBytes extends ChannelDuplexHandler {
     /** Netty does not report a partial write, so the buffer is polled while it holds bytes. */
     private static final long POLL_MILLIS = 200;
 
-    private final MemoryAccount account;
+    private final MemoryBudget budget;
+    private final Pool pool;
+    private final Runnable onEvicted;
     private final Consumer<String> abort;
+    private @Nullable MemoryAccount account;
     private long countedBytes;
     private long writtenSinceCount;
     private boolean isPollScheduled;
 
     UnsentBytes(MemoryBudget budget, Pool pool, Runnable onEvicted, Consumer<String> abort) {
-        this.account = budget.open(pool, onEvicted);
+        this.budget = budget;
+        this.pool = pool;
+        this.onEvicted = onEvicted;
         this.abort = abort;
     }
 
@@ -45,12 +51,17 @@ final class UnsentBytes extends ChannelDuplexHandler {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        account.close();
+        if (account != null) account.close();
     }
 
     private void count(ChannelHandlerContext context) {
         ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
         long unsent = buffer == null ? 0 : buffer.totalPendingWriteBytes();
+        if (unsent == 0 && countedBytes == 0) {
+            writtenSinceCount = 0;
+            return;
+        }
+        if (account == null) account = budget.open(pool, onEvicted);
         long growth = unsent - countedBytes;
         if (countedBytes > 0) account.clientTransferred(Math.max(0, writtenSinceCount - growth));
         writtenSinceCount = 0;

@@ -23,7 +23,8 @@ public final class MqttDoor implements Door, Door.Open {
     private MqttDoor(NodeServices services, DoorContext node, DoorPort port) {
         Broker own = new Broker(services, node.nodeId(), node.metadata(), node.settings());
         broker = own;
-        listener = new DoorListener(port, connection -> MqttConnection.serve(own, connection));
+        listener =
+                new DoorListener(port, MqttConnection.FIXED_BYTES, connection -> MqttConnection.serve(own, connection));
         services.serveMqtt(new MqttAdmin(own));
         services.addWebSocket(new WebSocketEndpoint(
                 "/mqtt",

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionMemory {
 
     /** So much is part of the fixed cost of a connection. */
-    private static final long UNCOUNTED_BYTES = 2 << 10;
+    private static final long UNCOUNTED_BYTES = 1536;
 
     private static final long STEP_BYTES = 4 << 10;
 

@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class MqttConnection extends ChannelInboundHandlerAdapter implements ClientLink, StateLog, ConnectionLoop {
 
+    /** The heap of a connection, with a few subscriptions or a small message. */
+    public static final long FIXED_BYTES = 4 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(MqttConnection.class);
 
     /** A client that does not read may send so many more packets, whose responses then wait in memory. */
@@ -211,10 +214,12 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         boolean isOver = isRefused || (session != null && session.isEnding());
         if (isOver) input.clear();
         input.keepRest();
-        connection.expectFrame(isStarved && input.bytes().isReadable() ? reader.incompleteBytes() : 0);
+        long frameBytes = isStarved && input.bytes().isReadable() ? reader.incompleteBytes() : 0;
+        connection.expectFrame(frameBytes);
         connection.setPaused(this, !isStarved && !isOver);
         if (!connection.channel().isOpen() && isStarved && !isOver) end(null);
-        countMemory(isStarved ? 0 : input.bytes().readableBytes());
+        // A large incomplete packet is counted as a frame.
+        countMemory(frameBytes > FIXED_BYTES ? 0 : input.bytes().readableBytes());
     }
 
     /** Returns whether all complete packets were taken. */
@@ -275,8 +280,9 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     private void logIn(Connect connect) {
         hasConnect = true;
-        output.use(new PacketWriter(connect.version(), connect.limits()));
-        clientId = Admission.clientId(connect);
+        output.use(PacketWriter.of(connect.version(), connect.limits()));
+        // Shares the table's copy of the string.
+        clientId = broker.state().sessions().get(Admission.clientId(connect)).clientId();
         Reason refusal = Admission.refusalOfClientId(broker, connect);
         if (refusal != null) {
             end(refusal);

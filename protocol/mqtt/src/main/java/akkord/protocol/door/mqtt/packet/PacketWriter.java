@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Encodes packets for one client. */
 public record PacketWriter(Version version, ClientLimits limits) {
@@ -17,6 +18,15 @@ public record PacketWriter(Version version, ClientLimits limits) {
     private static final int AROUND_REASON_BYTES = 16;
 
     private static final int SUBSCRIPTION_FAILED = 0x80;
+
+    private static final List<PacketWriter> USUAL = Stream.of(Version.values())
+            .map(version -> new PacketWriter(version, ClientLimits.DEFAULT))
+            .toList();
+
+    /** Clients without limits of their own share a writer. */
+    public static PacketWriter of(Version version, ClientLimits limits) {
+        return limits.equals(ClientLimits.DEFAULT) ? USUAL.get(version.ordinal()) : new PacketWriter(version, limits);
+    }
 
     /** The encoded size, for the client's maximum packet size. */
     public long size(Publish packet) {

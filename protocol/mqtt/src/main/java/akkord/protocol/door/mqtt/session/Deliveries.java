@@ -8,8 +8,8 @@ import akkord.protocol.door.mqtt.packet.ServerPacket.Publish;
 import akkord.protocol.door.mqtt.session.Delivery.WithMessage;
 import akkord.protocol.grpc.v1.MqttInFlight;
 import akkord.protocol.grpc.v1.MqttSession;
+import akkord.protocol.services.fanout.core.SmallMaps;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +32,7 @@ final class Deliveries {
     private final PacketWriter writer;
 
     /** By packet id, in the order of sending. */
-    private final Map<Integer, Delivery> inFlight = new LinkedHashMap<>(2);
+    private Map<Integer, Delivery> inFlight = Map.of();
 
     /** The ids from an earlier connection that this one has not sent yet. */
     private Set<Integer> unsent = Set.of();
@@ -48,7 +48,8 @@ final class Deliveries {
     }
 
     void restore(MqttSession stored) {
-        for (MqttInFlight each : stored.getInFlightList()) inFlight.put(each.getPacketId(), Delivery.of(each));
+        for (MqttInFlight each : stored.getInFlightList())
+            inFlight = SmallMaps.with(inFlight, each.getPacketId(), Delivery.of(each));
         if (!inFlight.isEmpty()) unsent = new LinkedHashSet<>(inFlight.keySet());
         lastPacketId = stored.getLastPacketId();
     }
@@ -103,7 +104,7 @@ final class Deliveries {
         Publish packet = packet(delivery, message, packetId, false);
         if (packet == null || packetId == 0) delivery.complete();
         if (packet == null) return;
-        if (packetId != 0) inFlight.put(packetId, delivery);
+        if (packetId != 0) inFlight = SmallMaps.with(inFlight, packetId, delivery);
         if (delivery.qos() == 2) parts.outbox().sendWhenSafe(packet);
         else parts.outbox().send(packet);
         if (delivery.qos() == 1) changed();
@@ -142,13 +143,15 @@ final class Deliveries {
 
     private void release(int packetId) {
         markSent(packetId);
-        inFlight.put(packetId, Delivery.RELEASED);
+        inFlight = SmallMaps.with(inFlight, packetId, Delivery.RELEASED);
         parts.outbox().sendWhenSafe(new ServerPacket.PubRel(packetId, ReasonCode.SUCCESS));
     }
 
     private void complete(int packetId) {
         markSent(packetId);
-        Objects.requireNonNull(inFlight.remove(packetId)).complete();
+        Delivery delivery = Objects.requireNonNull(inFlight.get(packetId));
+        inFlight = SmallMaps.without(inFlight, packetId);
+        delivery.complete();
         changed();
     }
 

@@ -4,12 +4,16 @@ import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.door.mqtt.packet.ClientPacket.Publish;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.ProtocolViolation;
+import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.packet.Version;
+import akkord.protocol.grpc.v1.MqttSession;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a client's PUBLISH, SUBSCRIBE and UNSUBSCRIBE in their order. Messages are written several at a time. A change of subscriptions
@@ -19,10 +23,14 @@ final class Requests {
 
     private final SessionParts parts;
     private final Version version;
-    private final Publications publications;
+    private final Consumer<Reason> fail;
     private final Subscriptions subscriptions;
     private final ArrayDeque<ClientPacket> waiting = new ArrayDeque<>(0);
     private Map<Integer, String> aliases = Map.of();
+
+    /** Null until the client publishes, which many never do. */
+    private @Nullable Publications publications;
+
     private long waitingBytes;
     private long aliasBytes;
 
@@ -32,11 +40,21 @@ final class Requests {
     private boolean isSubscribing;
     private boolean isFinishing;
 
-    Requests(SessionParts parts, Version version, Publications publications, Subscriptions subscriptions) {
+    /** @param fail ends the connection, after which the client sends its unacknowledged messages again */
+    Requests(SessionParts parts, Version version, Subscriptions subscriptions, Consumer<Reason> fail) {
         this.parts = parts;
         this.version = version;
-        this.publications = publications;
         this.subscriptions = subscriptions;
+        this.fail = fail;
+    }
+
+    void restore(MqttSession stored) {
+        if (stored.getReceivedCount() + stored.getSlotsCount() > 0)
+            publications().restore(stored);
+    }
+
+    void store(MqttSession.Builder stored) {
+        if (publications != null) publications.store(stored);
     }
 
     /** @throws ProtocolViolation for a wrong topic alias, or too many unreleased QoS 2 messages */
@@ -55,7 +73,7 @@ final class Requests {
 
     /** A client of version 3 may repeat PUBLISH on the same connection. A waiting copy must not be taken for a new message later. */
     void onPubRel(int packetId) {
-        if (waitingIds > 0 && publications.isOpen(packetId))
+        if (waitingIds > 0 && publications().isOpen(packetId))
             for (Iterator<ClientPacket> all = waiting.iterator(); all.hasNext(); ) {
                 if (!(all.next() instanceof Publish copy)
                         || copy.packetId() != packetId
@@ -64,12 +82,12 @@ final class Requests {
                 waitingBytes -= copy.message().weight();
                 waitingIds--;
             }
-        publications.onPubRel(packetId);
+        publications().onPubRel(packetId);
     }
 
     /** The heap of the messages that are not acknowledged yet. */
     long unwrittenBytes() {
-        return waitingBytes + publications.bytes();
+        return waitingBytes + (publications == null ? 0 : publications.bytes());
     }
 
     long aliasBytes() {
@@ -89,19 +107,29 @@ final class Requests {
     }
 
     boolean isDrained() {
-        return waiting.isEmpty() && publications.isIdle();
+        return waiting.isEmpty() && !isWriting();
     }
 
     void advance() {
-        if (isFinishing) publications.abandonSlot();
-        publications.advance();
-        while (!waiting.isEmpty() && !isSubscribing && start(waiting.element())) publications.advance();
+        if (isFinishing && publications != null) publications.abandonSlot();
+        do {
+            if (publications != null) publications.advance();
+        } while (!waiting.isEmpty() && !isSubscribing && start(waiting.element()));
+    }
+
+    private Publications publications() {
+        if (publications == null) publications = new Publications(parts, version, fail);
+        return publications;
+    }
+
+    private boolean isWriting() {
+        return publications != null && !publications.isIdle();
     }
 
     /** False if the request has to wait. */
     private boolean start(ClientPacket request) {
         if (request instanceof Publish publish) return start(publish);
-        if (!publications.isIdle()) return false;
+        if (isWriting()) return false;
         if (request instanceof ClientPacket.Subscribe subscribe && !isFinishing) {
             isSubscribing = true;
             parts.subscribing().syncHeads(() -> {
@@ -120,28 +148,28 @@ final class Requests {
 
     private boolean start(Publish publish) {
         Message message = publish.message();
-        if (publications.hasGap() || (isFinishing && publications.needsSlot(message))) {
+        if (publications().hasGap() || (isFinishing && publications().needsSlot(message))) {
             waiting.clear();
             waitingBytes = 0;
             return false;
         }
-        if (!publications.mayStart(message)) return false;
+        if (!publications().mayStart(message)) return false;
         waiting.remove();
         waitingBytes -= message.weight();
         if (message.qos() == 2) waitingIds--;
-        publications.start(message, publish.packetId());
+        publications().start(message, publish.packetId());
         return true;
     }
 
     private void checkReceiveMaximum(int packetId) {
         int max = parts.settings().receiveMaximum();
-        if (publications.isOpen(packetId) || publications.openIds() + waitingIds < max) return;
+        if (publications().isOpen(packetId) || publications().openIds() + waitingIds < max) return;
         long unknown = waiting.stream()
                 .filter(each -> each instanceof Publish other
                         && other.message().qos() == 2
-                        && !publications.isOpen(other.packetId()))
+                        && !publications().isOpen(other.packetId()))
                 .count();
-        if (publications.openIds() + unknown >= max)
+        if (publications().openIds() + unknown >= max)
             throw new ProtocolViolation(
                     ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
                     "more than " + max + " QoS 2 messages wait for their PUBREL (akkord.mqtt.receive-maximum)");

@@ -77,7 +77,7 @@ public final class Session {
     private final Outbox outbox;
     private final Subscriptions subscriptions;
     private final Deliveries deliveries;
-    private final Publications publications;
+
     private final Requests requests;
     private final int keepAliveSeconds;
     private long expirySeconds;
@@ -112,9 +112,8 @@ public final class Session {
         outbox = new Outbox(link, settings.checkpointDelayMillis(), advance, expirySeconds > 0);
         parts = new SessionParts(identity.clientId(), settings, link, outbox, publishing, subscribing, advance);
         subscriptions = new Subscriptions(parts);
-        deliveries = new Deliveries(parts, subscriptions, new PacketWriter(connect.version(), connect.limits()));
-        publications = new Publications(parts, connect.version(), this::end);
-        requests = new Requests(parts, connect.version(), publications, subscriptions);
+        deliveries = new Deliveries(parts, subscriptions, PacketWriter.of(connect.version(), connect.limits()));
+        requests = new Requests(parts, connect.version(), subscriptions, this::end);
     }
 
     public void start() {
@@ -260,7 +259,7 @@ public final class Session {
         if (inherited != null) {
             subscriptions.restore(inherited);
             deliveries.restore(inherited);
-            publications.restore(inherited);
+            requests.restore(inherited);
         }
         Owner claim = Objects.requireNonNull(Objects.requireNonNull(own.owners).of(token));
         MqttPresence.Builder online = claim.presence().toBuilder()
@@ -374,7 +373,7 @@ public final class Session {
         MqttSession.Builder stored = MqttSession.newBuilder().setSequence(outbox.beginCheckpoint());
         subscriptions.store(stored);
         deliveries.store(stored);
-        publications.store(stored);
+        requests.store(stored);
         return StateKey.session(parts.clientId(), token).set(stored.build());
     }
 

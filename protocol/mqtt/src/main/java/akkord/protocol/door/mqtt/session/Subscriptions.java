@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.MqttSession;
 import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.fanout.core.SharedRecord;
+import akkord.protocol.services.fanout.core.SmallMaps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ final class Subscriptions {
 
     private final SessionParts parts;
     private final Subscribing source;
-    private final Map<String, Subscription> byFilter = new HashMap<>(2);
+    private Map<String, Subscription> byFilter = Map.of();
 
     /** The filters whose retained messages are due, in the order of subscribing. */
     private @Nullable ArrayDeque<String> retainedDue;
@@ -125,7 +126,8 @@ final class Subscriptions {
     void unsubscribe(ClientPacket.Unsubscribe packet) {
         List<ReasonCode> codes = new ArrayList<>();
         for (String filter : packet.filters()) {
-            Subscription removed = byFilter.remove(filter);
+            Subscription removed = byFilter.get(filter);
+            byFilter = SmallMaps.without(byFilter, filter);
             codes.add(removed == null ? ReasonCode.NO_SUBSCRIPTION_EXISTED : ReasonCode.SUCCESS);
             if (removed == null) continue;
             bytes -= weight(filter);
@@ -249,7 +251,8 @@ final class Subscriptions {
     }
 
     private void put(Subscription subscription) {
-        Subscription replaced = byFilter.put(subscription.filter, subscription);
+        Subscription replaced = byFilter.get(subscription.filter);
+        byFilter = SmallMaps.with(byFilter, subscription.filter, subscription);
         if (replaced == null) bytes += weight(subscription.filter);
         if (subscription.retainedAfter == null || (replaced != null && replaced.retainedAfter != null)) return;
         if (retainedDue == null) retainedDue = new ArrayDeque<>(1);

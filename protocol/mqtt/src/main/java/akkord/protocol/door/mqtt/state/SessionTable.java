@@ -1,12 +1,15 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttPresence.Phase;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,13 @@ public final class SessionTable {
     /** An estimate of the objects of one owner. */
     private static final int OWNER_BYTES = 500;
 
+    private static final int COMMON_VALUES_MAX = 256;
+
     private final NavigableMap<String, Owners> byClientId = new ConcurrentSkipListMap<>();
+
+    /** Equal values in many presences are held once. The least recently used are forgotten, since addresses and users may all differ. */
+    private final Map<Object, Object> common = new LinkedHashMap<>(16, 0.75f, true);
+
     private volatile long bytes;
     private long nextOffset;
 
@@ -52,8 +61,7 @@ public final class SessionTable {
         Checkpoint checkpoint = old == null ? null : old.checkpoint();
         ByteString value = change.value();
         if (change.key().kind() == StateKey.Kind.SESSION) checkpoint = value == null ? null : Checkpoint.parse(value);
-        else
-            presence = value == null ? Owner.NO_PRESENCE : accepted(before, old, MqttPresence.parseFrom(value), offset);
+        else presence = value == null ? Owner.NO_PRESENCE : accepted(before, old, parse(value), offset);
         Owner next = new Owner(token, presence, checkpoint);
         // An ignored presence stays as an owner without one, so that the reaper deletes its record again.
         boolean isGone = value == null && !next.hasPresence() && checkpoint == null;
@@ -73,6 +81,22 @@ public final class SessionTable {
     /** An estimate of the table's heap. */
     public long bytes() {
         return bytes;
+    }
+
+    private MqttPresence parse(ByteString value) throws InvalidProtocolBufferException {
+        MqttPresence parsed = MqttPresence.parseFrom(value);
+        MqttPresence.Builder shared = parsed.toBuilder()
+                .setPrincipal(common(String.class, parsed.getPrincipal()))
+                .setAddress(common(String.class, parsed.getAddress()));
+        if (parsed.hasNode()) shared.setNode(common(MqttNode.class, parsed.getNode()));
+        return shared.build();
+    }
+
+    private <T> T common(Class<T> type, T value) {
+        Object known = common.computeIfAbsent(value, first -> first);
+        if (common.size() > COMMON_VALUES_MAX)
+            common.remove(common.keySet().iterator().next());
+        return type.cast(known);
     }
 
     private MqttPresence accepted(Owners owners, @Nullable Owner old, MqttPresence written, long offset) {

@@ -131,7 +131,7 @@ public final class Dispatcher {
     public void close(Inbox inbox) {
         if (!inboxes.remove(inbox)) return;
         for (Registration each : inbox.registrations.values()) filters.remove(each.filter(), each);
-        inbox.registrations.clear();
+        inbox.registrations = Map.of();
         holding.remove(inbox);
         merger.takeAll(inbox, this::release);
         if (inbox.offsets != null)
@@ -146,12 +146,13 @@ public final class Dispatcher {
     public void addFilter(Inbox inbox, String filter) {
         if (!inboxes.contains(inbox) || inbox.registrations.containsKey(filter)) return;
         Registration registration = new Registration(inbox, List.of(filter));
-        inbox.registrations.put(filter, registration);
+        inbox.registrations = SmallMaps.with(inbox.registrations, filter, registration);
         filters.add(filter, registration);
     }
 
     public void removeFilter(Inbox inbox, String filter) {
-        Registration registration = inbox.registrations.remove(filter);
+        Registration registration = inbox.registrations.get(filter);
+        inbox.registrations = SmallMaps.without(inbox.registrations, filter);
         if (registration != null) filters.remove(filter, registration);
     }
 

@@ -23,7 +23,7 @@ public final class Inbox {
     }
 
     final Runnable onReady;
-    final Map<String, Registration> registrations = new HashMap<>(2);
+    Map<String, Registration> registrations = Map.of();
 
     @Nullable
     ArrayDeque<Match> matches;
