@@ -52,6 +52,7 @@ public final class FanOut implements AutoCloseable {
     /** Guarded by this. */
     private final Map<String, Feed> feeds = new HashMap<>();
 
+    private volatile boolean isClosed;
     private volatile List<TopicFollower> followers = List.of();
 
     FanOut(SharedReader reader, ReaderContext context, Dispatcher dispatcher) {
@@ -140,8 +141,10 @@ public final class FanOut implements AutoCloseable {
         return call(Dispatcher::fallbacks);
     }
 
+    /** Subscribers keep their positions, which a session may still store. */
     @Override
     public void close() {
+        isClosed = true;
         checks.cancel();
         setTopics(Map.of());
     }
@@ -251,7 +254,7 @@ public final class FanOut implements AutoCloseable {
 
         @Override
         public void deleted(TopicId id) {
-            run(rules -> rules.removeTopic(id));
+            if (!isClosed) run(rules -> rules.removeTopic(id));
         }
     }
 }
