@@ -63,7 +63,7 @@ class SecuredMqttTest {
                 settings.option(AUTHORIZER, "super.users=User:" + ADMIN, "akkord.security.audit=refused"),
                 "--mqtt-port=" + PORT);
         admin = Admin.create(settings.admin(node.kafkaServer()));
-        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker"))
+        for (String user : List.of("nobody", "lamp", "oven", "reader", "guest", "worker", "clerk", "leaver"))
             SecuredSettings.addUser(admin, user, "secret");
     }
 
@@ -165,6 +165,25 @@ class SecuredMqttTest {
     }
 
     @Test
+    void aWillIsDroppedIfItsUserHasLostTheRightToPublishIt() throws Exception {
+        addAcl("leaver", AclPermissionType.ALLOW, AclOperation.WRITE, "mqtt");
+        try (MqttSocket owner =
+                open().connect(client("").login(ADMIN, ADMIN_PASSWORD)).subscribe("farewell/#", 1)) {
+            for (String name : List.of("dropped", "kept")) {
+                try (MqttSocket first = open();
+                        MqttSocket second = open()) {
+                    first.connect(
+                            client("leaver").will("farewell/" + name, name, 0).login("leaver", "secret"));
+                    if (name.equals("dropped")) mqtt("rule", "deny", "farewell/dropped", "--for-user=leaver");
+                    second.connect(client("leaver").login("leaver", "secret"));
+                }
+            }
+
+            assertThat(owner.payloads(1)).containsExactly("kept");
+        }
+    }
+
+    @Test
     void anAclThatDeniesOverridesARule() throws Exception {
         mqtt("route", "set", "hotel/safe", "safe");
         mqtt("rule", "allow", "hotel/#", "--for-user=guest");
@@ -199,6 +218,58 @@ class SecuredMqttTest {
 
             assertThat(worker.payloads(1)).containsExactly("last");
         }
+    }
+
+    @Test
+    void aPrefixedAclDoesNotOpenTheQueueOfASharedSubscription() throws Exception {
+        admin.createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "mqtt", PatternType.PREFIXED),
+                        new AccessControlEntry("User:clerk", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+                .all()
+                .get();
+        String longTopic = "long/" + "x".repeat(300);
+        try (MqttSocket owner = open().connect(client("").login(ADMIN, ADMIN_PASSWORD));
+                Admin clerk = Admin.create(settings.login(node.kafkaServer(), "SCRAM-SHA-256", "clerk", "secret"))) {
+            owner.subscribe("$share/g/short", 1).subscribe("$share/g/" + longTopic, 1);
+            assertThat(owner.publish("short", "1").publish(longTopic, "2").payloads(2))
+                    .containsExactlyInAnyOrder("1", "2");
+
+            assertThat(clerk.listTopics().names().get()).containsExactly("mqtt");
+        }
+    }
+
+    @Test
+    void aClientIsTheUserOfItsCertificate(@TempDir Path folder) throws Exception {
+        int port = Ports.free();
+        SecuredSettings own = new SecuredSettings(folder);
+        String option = own.option(
+                AUTHORIZER,
+                "super.users=User:meter",
+                "listener.security.protocol.map=MAIN:SSL",
+                "ssl.client.auth=requested",
+                "ssl.principal.mapping.rules=RULE:^CN=(.*),O=Tests$/$1/");
+        Authority.Issued meter = own.authority().issue("meter");
+        try (RunningNode mutual = RunningNode.start(folder.resolve("node"), option, "--mqtt-port=" + port);
+                MqttSocket known = certified(own, port, meter);
+                MqttSocket other = certified(own, port, own.authority().issue("other"));
+                MqttSocket anonymous = new MqttSocket(own.authority().connect("127.0.0.1:" + port, Map.of()))
+                        .connect(client("").login("meter", "ignored"))) {
+            assertThat(known.subscribe("power", 1).publish("power", "5 W").payloads(1))
+                    .containsExactly("5 W");
+            for (MqttSocket refused : List.of(other, anonymous))
+                assertThat(refused.tryPublish("power", "forged", Bytes.of()).code())
+                        .isEqualTo(NOT_AUTHORIZED);
+        }
+    }
+
+    private static MqttSocket certified(SecuredSettings own, int port, Authority.Issued certificate)
+            throws IOException {
+        Map<String, String> key = Map.of(
+                "ssl.keystore.type",
+                "PEM",
+                "ssl.keystore.location",
+                certificate.store().toString());
+        return new MqttSocket(own.authority().connect("127.0.0.1:" + port, key)).connect(client(""));
     }
 
     private static void addAcl(String user, AclPermissionType permission, AclOperation operation, String topic)

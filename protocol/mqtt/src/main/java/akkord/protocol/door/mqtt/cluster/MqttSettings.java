@@ -12,9 +12,11 @@ import java.time.Duration;
 public record MqttSettings(
         SessionSettings session,
         String defaultTopic,
+        boolean isDefaultTopicChosen,
         int replicationFactor,
         int clientIdCharsMax,
         int routesMax,
+        int orderedTopicsMax,
         int rulesMax,
         int sharedSubscriptionsMax,
         long sessionsBytesMax,
@@ -35,16 +37,19 @@ public record MqttSettings(
     /** @param stateBytesMax the memory for sessions and retained messages together, unless the settings say otherwise */
     static MqttSettings from(Config root, boolean hasAuthorizer, long stateBytesMax) {
         Config mqtt = root.getConfig("akkord.mqtt");
-        String defaultTopic = mqtt.getString("default-topic");
+        String chosenTopic = mqtt.getString("default-topic");
+        String defaultTopic = chosenTopic.isEmpty() ? "mqtt" : chosenTopic;
         TopicName.refusal(defaultTopic).ifPresent(why -> {
             throw new ConfigException.BadValue("akkord.mqtt.default-topic", why.message());
         });
         return new MqttSettings(
                 session(mqtt, hasAuthorizer),
                 defaultTopic,
+                !chosenTopic.isEmpty(),
                 number(mqtt, "replication-factor", 1, Short.MAX_VALUE),
                 mqtt.getInt("client-id-length-max"),
                 mqtt.getInt("routes-max"),
+                number(mqtt, "ordered-topics-max", 0, PublisherOrder.PREDECESSORS_MAX),
                 mqtt.getInt("rules-max"),
                 mqtt.getInt("shared-subscriptions-max"),
                 bytesOr(mqtt, "sessions-size-max", stateBytesMax / 2),
