@@ -40,10 +40,13 @@ import akkord.protocol.grpc.v1.SetMqttRuleRequest;
 import akkord.protocol.grpc.v1.SetMqttRuleResponse;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.Caller;
+import akkord.protocol.services.client.CallFailure;
+import com.google.common.base.Throwables;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -197,9 +200,14 @@ public final class MqttAdmin implements Mqtt {
         return inTime(broker.ready().thenCompose(ready -> state.sync()).thenCompose(synced -> write.get()));
     }
 
+    /** The gRPC port takes a {@link CallFailure} for a fault of the node, so it becomes a status here. */
     private CompletionStage<Void> inTime(CompletionStage<Void> own) {
         return own.toCompletableFuture()
-                .orTimeout(broker.settings().stateTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                .orTimeout(broker.settings().stateTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Throwables.getRootCause(failure) instanceof CallFailure why
+                                ? refusal(why.code().toStatus(), why.getMessage())
+                                : failure));
     }
 
     private CompletionStage<List<MqttOffset>> ends(String name) {
