@@ -31,6 +31,9 @@
   <!-- a peer that is away: the cluster log says so, these say it with each attempt to reach it -->
   <logger name="org.apache.ratis.server.leader" level="ERROR"/>
   <logger name="akka.stream.Materializer" level="ERROR"/>
+  <!-- the same for a mirror's source, which `akkord mirror describe` reports -->
+  <logger name="org.apache.kafka.clients" level="OFF"/>
+  <logger name="org.apache.kafka.common.network" level="OFF"/>
 
   <root level="WARN">
     <appender-ref ref="console"/>

@@ -31,6 +31,7 @@ class LayeringTest {
     private static final String[] PURE_CORES = {
         "akkord.protocol.memory.core..",
         "akkord.protocol.services.fanout.core..",
+        "akkord.protocol.services.mirror.core..",
         "akkord.protocol.door.mqtt.state..",
         "akkord.protocol.door.mqtt.session..",
         "akkord.actors.partition.core..",
@@ -110,10 +111,13 @@ class LayeringTest {
     }
 
     @Test
-    void onlyTheCodecAndTheKafkaDoorTouchKafkasClasses() {
+    void onlyTheCodecTheKafkaDoorAndTheClientOfMirrorsTouchKafkasClasses() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("akkord.protocol.codec..", "akkord.protocol.door.kafka..")
+                .resideOutsideOfPackages(
+                        "akkord.protocol.codec..",
+                        "akkord.protocol.door.kafka..",
+                        "akkord.protocol.services.mirror.source")
                 // these two read settings in Kafka's syntax
                 .and()
                 .haveNameNotMatching(".*\\.authentication\\.(JaasUsers|CertificateNames)")

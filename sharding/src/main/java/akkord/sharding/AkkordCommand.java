@@ -5,6 +5,7 @@ import akkord.sharding.cli.backup.RestoreCommand;
 import akkord.sharding.cli.cluster.ClusterCommand;
 import akkord.sharding.cli.consume.ConsumeCommand;
 import akkord.sharding.cli.group.GroupCommand;
+import akkord.sharding.cli.mirror.MirrorCommand;
 import akkord.sharding.cli.mqtt.MqttCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
@@ -47,6 +48,7 @@ public final class AkkordCommand implements Runnable {
             ExampleCommand.class,
             GroupCommand.class,
             QueueCommand.class,
+            MirrorCommand.class,
             TransactionCommand.class,
             SchemaCommand.class,
             ClusterCommand.class,

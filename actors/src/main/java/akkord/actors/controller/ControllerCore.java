@@ -2,19 +2,23 @@ package akkord.actors.controller;
 
 import akkord.protocol.controller.ControllerCommand.AllocateProducerIds;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
+import akkord.protocol.controller.ControllerCommand.AlterMirroredTopics;
 import akkord.protocol.controller.ControllerCommand.AlterPartitions;
 import akkord.protocol.controller.ControllerCommand.AlterQuotas;
 import akkord.protocol.controller.ControllerCommand.AlterReassignments;
 import akkord.protocol.controller.ControllerCommand.AlterUsers;
 import akkord.protocol.controller.ControllerCommand.CreateAcls;
 import akkord.protocol.controller.ControllerCommand.CreateFirstUser;
+import akkord.protocol.controller.ControllerCommand.CreateMirroredTopics;
 import akkord.protocol.controller.ControllerCommand.CreatePartitions;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
 import akkord.protocol.controller.ControllerCommand.DeleteAcls;
+import akkord.protocol.controller.ControllerCommand.DeleteMirror;
 import akkord.protocol.controller.ControllerCommand.DeleteTopics;
 import akkord.protocol.controller.ControllerCommand.ElectLeaders;
 import akkord.protocol.controller.ControllerCommand.FindDeletedTopics;
 import akkord.protocol.controller.ControllerCommand.MovePartitions;
+import akkord.protocol.controller.ControllerCommand.PutMirror;
 import akkord.protocol.controller.ControllerCommand.Question;
 import akkord.protocol.controller.ControllerCommand.RaiseFeatureLevel;
 import akkord.protocol.controller.ControllerCommand.RegisterNode;
@@ -35,12 +39,17 @@ public final class ControllerCore {
 
     ControllerCore(ControllerRules rules, ReplicaRules replicaRules) {
         SecurityHandlers security = new SecurityHandlers(rules);
+        MirrorHandlers mirrors = new MirrorHandlers(rules, replicaRules);
         this.table = List.of(
                 new Row<>(CreateTopics.class, new CreateTopicsHandler(rules)),
                 new Row<>(DeleteTopics.class, new DeleteTopicsHandler(rules)),
                 new Row<>(FindDeletedTopics.class, new FindDeletedTopicsHandler()),
                 new Row<>(CreatePartitions.class, new CreatePartitionsHandler(rules)),
                 new Row<>(AlterConfigs.class, new AlterConfigsHandler(rules)),
+                new Row<>(PutMirror.class, mirrors::put),
+                new Row<>(DeleteMirror.class, mirrors::delete),
+                new Row<>(CreateMirroredTopics.class, mirrors::createTopics),
+                new Row<>(AlterMirroredTopics.class, mirrors::alterTopics),
                 new Row<>(AlterUsers.class, security::alterUsers),
                 new Row<>(CreateFirstUser.class, security::createFirstUser),
                 new Row<>(CreateAcls.class, security::createAcls),

@@ -1,6 +1,8 @@
 package akkord.actors.controller;
 
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.MirrorImage;
+import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
@@ -190,6 +192,47 @@ public sealed interface ControllerEvent extends ControllerPersisted {
         @Override
         public ChangedParts changedParts() {
             return ChangedParts.security(change);
+        }
+    }
+
+    record MirrorStored(MirrorImage mirror) implements ControllerEvent {
+        @Override
+        public ControllerState applyTo(ControllerState state) {
+            return state.withMirror(mirror);
+        }
+
+        @Override
+        public ChangedParts changedParts() {
+            return ChangedParts.all();
+        }
+    }
+
+    record MirrorDeleted(String name) implements ControllerEvent {
+        @Override
+        public ControllerState applyTo(ControllerState state) {
+            return state.withoutMirror(name);
+        }
+
+        @Override
+        public ChangedParts changedParts() {
+            return ChangedParts.all();
+        }
+    }
+
+    /** @param partitions new leader epochs, only of partitions of {@code topics} */
+    record MirroredTopicsChanged(Map<String, MirroredTopic> topics, List<PartitionChanges> partitions)
+            implements ControllerEvent {
+        @Override
+        public ControllerState applyTo(ControllerState state) {
+            List<TopicImage> changed = topics.entrySet().stream()
+                    .map(entry -> state.existingTopic(entry.getKey()).withMirror(entry.getValue()))
+                    .toList();
+            return state.withConfigs(changed, Map.of(), Map.of(), partitions);
+        }
+
+        @Override
+        public ChangedParts changedParts() {
+            return ChangedParts.topics(List.copyOf(topics.keySet()));
         }
     }
 

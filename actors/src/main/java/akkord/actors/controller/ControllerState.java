@@ -3,12 +3,14 @@ package akkord.actors.controller;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.SecurityImage;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -29,6 +31,7 @@ import java.util.stream.Collectors;
  * @param groupConfig by group name; contains no empty maps
  * @param deletedTopics the most recently deleted topics, so that returning nodes can delete their files
  * @param security users, ACLs and quotas
+ * @param mirrors by name
  */
 public record ControllerState(
         long version,
@@ -39,7 +42,8 @@ public record ControllerState(
         long nextProducerId,
         Map<String, Map<String, String>> groupConfig,
         List<TopicId> deletedTopics,
-        SecurityImage security)
+        SecurityImage security,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, MirrorImage> mirrors)
         implements ControllerPersisted {
 
     /**
@@ -53,6 +57,31 @@ public record ControllerState(
         groupConfig = groupConfig == null ? Map.of() : groupConfig;
         deletedTopics = deletedTopics == null ? List.of() : deletedTopics;
         security = security == null ? SecurityImage.EMPTY : security;
+        mirrors = mirrors == null ? Map.of() : mirrors;
+    }
+
+    /** Without mirrors. */
+    public ControllerState(
+            long version,
+            String clusterId,
+            Map<Integer, NodeImage> nodes,
+            Map<String, TopicImage> topics,
+            Map<Integer, Map<String, String>> nodeConfig,
+            long nextProducerId,
+            Map<String, Map<String, String>> groupConfig,
+            List<TopicId> deletedTopics,
+            SecurityImage security) {
+        this(
+                version,
+                clusterId,
+                nodes,
+                topics,
+                nodeConfig,
+                nextProducerId,
+                groupConfig,
+                deletedTopics,
+                security,
+                Map.of());
     }
 
     /** Without users, ACLs and quotas. */
@@ -86,7 +115,8 @@ public record ControllerState(
     }
 
     public MetadataImage image(int controllerNode) {
-        return MetadataImage.of(version, clusterId, controllerNode, nodes, topics, nodeConfig, groupConfig, security);
+        return MetadataImage.of(
+                version, clusterId, controllerNode, nodes, topics, nodeConfig, groupConfig, security, mirrors);
     }
 
     /** Ids of the nodes that can lead. */
@@ -122,7 +152,16 @@ public record ControllerState(
 
     ControllerState withClusterId(String id) {
         return new ControllerState(
-                version + 1, id, nodes, topics, nodeConfig, nextProducerId, groupConfig, deletedTopics, security);
+                version + 1,
+                id,
+                nodes,
+                topics,
+                nodeConfig,
+                nextProducerId,
+                groupConfig,
+                deletedTopics,
+                security,
+                mirrors);
     }
 
     ControllerState withTopics(Collection<TopicImage> changed) {
@@ -145,7 +184,8 @@ public record ControllerState(
                 nextProducerId,
                 groupConfig,
                 List.copyOf(latest),
-                security);
+                security,
+                mirrors);
     }
 
     /** @param partitions changed on top of {@code changed} */
@@ -169,7 +209,8 @@ public record ControllerState(
                 nextProducerId,
                 configs(groupConfig, changedGroupConfig),
                 deletedTopics,
-                security);
+                security,
+                mirrors);
     }
 
     ControllerState withNode(NodeImage node, List<PartitionChanges> changes) {
@@ -183,7 +224,8 @@ public record ControllerState(
                 nextProducerId,
                 groupConfig,
                 deletedTopics,
-                security);
+                security,
+                mirrors);
     }
 
     ControllerState withoutNode(int node) {
@@ -197,7 +239,8 @@ public record ControllerState(
                 nextProducerId,
                 groupConfig,
                 deletedTopics,
-                security);
+                security,
+                mirrors);
     }
 
     ControllerState withPartitions(List<PartitionChanges> changes) {
@@ -214,13 +257,41 @@ public record ControllerState(
                 nextProducerId,
                 groupConfig,
                 deletedTopics,
-                security.with(change));
+                security.with(change),
+                mirrors);
+    }
+
+    ControllerState withMirror(MirrorImage mirror) {
+        return withMirrors(copy(mirrors, map -> map.put(mirror.name(), mirror)), List.of());
+    }
+
+    /** Its promoted topics forget it. */
+    ControllerState withoutMirror(String name) {
+        List<TopicImage> released = topics.values().stream()
+                .filter(topic -> topic.isOfMirror(name))
+                .map(topic -> topic.withMirror(null))
+                .toList();
+        return withMirrors(copy(mirrors, map -> map.remove(name)), released);
+    }
+
+    private ControllerState withMirrors(Map<String, MirrorImage> all, List<TopicImage> changed) {
+        return new ControllerState(
+                version + 1,
+                clusterId,
+                nodes,
+                topicsWith(changed),
+                nodeConfig,
+                nextProducerId,
+                groupConfig,
+                deletedTopics,
+                security,
+                all);
     }
 
     /** Not part of the image, so the version stays. */
     ControllerState withNextProducerId(long next) {
         return new ControllerState(
-                version, clusterId, nodes, topics, nodeConfig, next, groupConfig, deletedTopics, security);
+                version, clusterId, nodes, topics, nodeConfig, next, groupConfig, deletedTopics, security, mirrors);
     }
 
     private List<TopicImage> changed(List<PartitionChanges> changes) {

@@ -50,6 +50,11 @@ final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, 
         if (repeated.contains(more.topic()))
             throw refuse(
                     ErrorCode.INVALID_REQUEST, "topic " + more.topic() + " is named more than once in the request");
+        String mirror = more.mirror();
+        if (topic.isReadOnly() ? mirror == null || !topic.isOfMirror(mirror) : mirror != null)
+            throw refuse(
+                    ErrorCode.POLICY_VIOLATION,
+                    "topic " + topic.name() + " gets partitions from its source while it is mirrored, and only then");
         QueueTopics.check(state, topic.name(), more.total(), topic.config());
         int present = topic.partitions().size();
         if (more.total() <= present)

@@ -13,6 +13,8 @@ import akkord.actors.controller.ControllerEvent.TopicsCreated;
 import akkord.actors.controller.ControllerEvent.TopicsDeleted;
 import akkord.actors.controller.PartitionEvents.Cause;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.metadata.MirrorImage;
+import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
@@ -20,6 +22,7 @@ import akkord.protocol.security.SecurityChange;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the controller's decisions to the cluster log. */
 public final class DecisionEvents {
@@ -53,6 +56,12 @@ public final class DecisionEvents {
             configsChanged(changed);
         } else if (event instanceof ControllerEvent.SecurityChanged changed) {
             securityChanged(changed.change());
+        } else if (event instanceof ControllerEvent.MirrorStored stored) {
+            mirrorStored(stored.mirror(), before.mirrors().get(stored.mirror().name()));
+        } else if (event instanceof ControllerEvent.MirrorDeleted deleted) {
+            events.tell("mirror-deleted", "mirror " + deleted.name() + " deleted", Map.of("mirror", deleted.name()));
+        } else if (event instanceof ControllerEvent.MirroredTopicsChanged changed) {
+            changed.topics().forEach((name, after) -> mirroredTopicChanged(before.existingTopic(name), after));
         } else if (event instanceof NodeRegistered registered) {
             nodeRegistered(registered, before);
         } else if (event instanceof NodeStatusChanged changed) {
@@ -69,6 +78,32 @@ public final class DecisionEvents {
                     "node " + gone.node() + " is forgotten",
                     Map.of("node", Integer.toString(gone.node())));
         }
+    }
+
+    private void mirrorStored(MirrorImage mirror, @Nullable MirrorImage former) {
+        Map<String, String> details = Map.of("mirror", mirror.name());
+        if (former == null)
+            events.tell(
+                    "mirror-created",
+                    "mirror " + mirror.name() + " created from "
+                            + mirror.source().servers(),
+                    details);
+        else if (former.copiedAcls().equals(mirror.copiedAcls()))
+            events.tell("mirror-changed", "mirror " + mirror.name() + " changed, and is " + mirror.state(), details);
+    }
+
+    private void mirroredTopicChanged(TopicImage topic, MirroredTopic after) {
+        Map<String, String> details = Map.of("mirror", after.mirror(), "topic", topic.name());
+        if (after.phase() == MirroredTopic.Phase.PROMOTED)
+            events.tell("mirror-promoted", "topic " + topic.name() + " is promoted, and takes writes", details);
+        MirroredTopic former = topic.mirror();
+        after.stopped().forEach((number, stop) -> {
+            if (former == null || !former.stopped().containsKey(number))
+                events.tell(
+                        "mirror-stopped",
+                        topic.name() + "-" + number + " is not mirrored any more: " + stop.sentence(),
+                        details);
+        });
     }
 
     private void topicCreated(TopicImage topic) {

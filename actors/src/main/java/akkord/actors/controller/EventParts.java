@@ -6,6 +6,7 @@ import akkord.actors.controller.ControllerEvent.NodeStatusChanged;
 import akkord.actors.controller.ControllerEvent.PartitionsChanged;
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
 import akkord.protocol.metadata.ImageBytes;
+import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
@@ -49,6 +50,13 @@ public final class EventParts {
         long bytes = 200;
         if (event instanceof ControllerEvent.SecurityChanged changed)
             bytes += changed.change().estimatedBytes();
+        if (event instanceof ControllerEvent.MirrorStored stored)
+            bytes += stored.mirror().estimatedBytes();
+        if (event instanceof ControllerEvent.MirroredTopicsChanged changed) {
+            for (MirroredTopic topic : changed.topics().values())
+                bytes += 650 + 50L * topic.stopped().size();
+            for (PartitionChanges changes : changed.partitions()) bytes += bytes(changes);
+        }
         if (event instanceof TopicsCreated created)
             for (TopicImage topic : created.topics()) bytes += ImageBytes.of(topic);
         for (PartitionChanges changes : partitions(event)) bytes += bytes(changes);

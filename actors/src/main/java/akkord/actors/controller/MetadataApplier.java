@@ -57,7 +57,8 @@ public final class MetadataApplier {
                 Collections.unmodifiableMap(names),
                 configs(image.nodeConfig(), delta.nodeConfig()),
                 configs(image.groupConfig(), delta.groupConfig()),
-                image.security().with(delta.security()));
+                image.security().with(delta.security()),
+                image.mirrors());
     }
 
     private static void forget(@Nullable TopicImage topic, Map<TopicId, String> names) {

@@ -226,6 +226,11 @@ final class PartitionChange {
         return replicas(Stream.concat(target.stream(), removed.stream()).toList(), without(target, original), removed);
     }
 
+    PartitionChange inNewEpoch() {
+        renewed = true;
+        return this;
+    }
+
     PartitionChange unpin() {
         pinned = false;
         return this;

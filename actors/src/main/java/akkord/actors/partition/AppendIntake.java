@@ -12,15 +12,19 @@ import akkord.persistence.log.producers.ProducerOrder;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LeaderLease;
+import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.Append;
 import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import akkord.protocol.partition.PartitionMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +46,8 @@ final class AppendIntake {
     private final PartitionTransactions transactions;
     private final ProducerOrder order = new ProducerOrder();
     private BatchAdmission admission;
+    /** Set while the topic is mirrored. */
+    private @Nullable Refusal readOnly;
 
     AppendIntake(Replica replica, MissingSpace space, ReplicaLog log, TopicSettings settings) {
         this.replica = replica;
@@ -60,6 +66,11 @@ final class AppendIntake {
     /** Applies to later appends. The caller writes the queued appends first. */
     void updateSettings(TopicSettings settings) {
         admission = admission(settings);
+    }
+
+    /** @param assigned the settings of the replica's assignment */
+    void updateMirror(Map<String, String> assigned) {
+        readOnly = MirroredTopic.refusalOfWrite(replica.partition.topic(), assigned);
     }
 
     /** Writes or refuses every queued append. */
@@ -98,7 +109,9 @@ final class AppendIntake {
     /** Writes the marker after all queued appends. */
     void endTransaction(EndTransaction end) throws DamagedLogException {
         write();
-        transactions.end(end, writer);
+        // A transaction that was open when a mirror took the topic over ends by the marker that the mirror copies.
+        if (readOnly != null) Replies.send(end.replyTo(), new PartitionCommand.TransactionEnded(null));
+        else transactions.end(end, writer);
     }
 
     private Admission firstVerdict(PendingAppend append, boolean crowded) {
@@ -178,6 +191,7 @@ final class AppendIntake {
     private Admission admit(PendingAppend append, boolean crowded, Check check) {
         Refusal replicaSays = replica.core().refusals().ofAppend(append.acks(), crowded);
         if (replicaSays != null) return new Admission.Refused(replicaSays);
+        if (readOnly != null) return new Admission.Refused(readOnly);
         // With acks=all the followers fence a replaced leader.
         if (append.acks() != Acks.ALL && replica.view.hasLeaseExpired())
             return new Admission.Refused(LeaderLease.unconfirmed(replica.partition));

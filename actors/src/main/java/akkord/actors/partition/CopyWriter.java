@@ -10,9 +10,11 @@ import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.AbortCopiedTransactions;
 import akkord.protocol.partition.PartitionCommand.AppendCopied;
 import akkord.protocol.partition.Reply;
@@ -88,13 +90,43 @@ final class CopyWriter {
             }
             long start = next;
             for (ProducerEntry open : log.producers().entries())
-                if (open.isInTransaction() && CopiedBatches.isCopied(open.producerId()))
+                if (open.isInTransaction() && (isMirrored() || CopiedBatches.isCopied(open.producerId())))
                     addMarker(open.producerId(), open.epoch(), false, replica.context.nowMillis());
             finish(start, abort.deadlineMillis(), abort.replyTo());
         } catch (DamagedLogException | RuntimeException | Error unexpected) {
             Replies.send(abort.replyTo(), failed(unexpected));
             throw unexpected;
         }
+    }
+
+    /** No coordinator ends a transaction in a mirrored partition, not even one that began here. */
+    private boolean isMirrored() {
+        PartitionCommand.Assign assign = replica.assignment.latest();
+        return assign != null && MirroredTopic.refusalOfWrite(replica.partition.topic(), assign.config()) != null;
+    }
+
+    void truncate(PartitionCommand.TruncateCopied truncate) {
+        Refusal why = refusalOfLeader(truncate.leaderEpoch());
+        if (why == null && replica.tier.isEnabled())
+            why = new Refusal(ErrorCode.POLICY_VIOLATION, replica.partition + " is tiered, and cannot be truncated");
+        if (why != null) {
+            Replies.send(truncate.replyTo(), new AppendResult.NotAppended(why));
+            return;
+        }
+        try {
+            if (truncate.offset() < log.logStartOffset()) log.restartAt(truncate.offset());
+            else log.truncateTo(truncate.offset());
+        } catch (IOException failed) {
+            Replies.send(truncate.replyTo(), failed(failed));
+            throw new UncheckedIOException(failed);
+        }
+        long end = log.logEndOffset();
+        replica.readers.logEndsAt(end);
+        replica.step(new ReplicaEvent.LogCut(log.logStartOffset(), end, log.lastEpoch()));
+        replica.announce(
+                "mirror-discarded",
+                replica.partition + " was cut back from offset " + next + " to " + end + " to follow its source");
+        Replies.send(truncate.replyTo(), new AppendResult.Appended(end, -1, log.logStartOffset()));
     }
 
     private AppendResult failed(Throwable cause) {
@@ -152,7 +184,7 @@ final class CopyWriter {
             fillUpTo(RecordBatch.baseOffset(batches, at));
             if (MarkerBatch.is(batches, at)) {
                 addMarker(
-                        CopiedBatches.producerId(RecordBatch.producerId(batches, at)),
+                        producerOfMarker(RecordBatch.producerId(batches, at)),
                         RecordBatch.producerEpoch(batches, at),
                         MarkerBatch.commits(batches, at),
                         RecordBatch.maxTimestamp(batches, at));
@@ -171,6 +203,18 @@ final class CopyWriter {
             unwrittenBytes += size;
             next = RecordBatch.lastOffset(batches, at) + 1;
         }
+    }
+
+    /** In a topic that a mirror has taken over, the marker may end a transaction that began here under its original id. */
+    private long producerOfMarker(long sourceId) {
+        long copied = CopiedBatches.producerId(sourceId);
+        long original = sourceId & ~CopiedBatches.COPIED_PRODUCER;
+        return !isInTransaction(copied) && isInTransaction(original) ? original : copied;
+    }
+
+    private boolean isInTransaction(long producerId) {
+        ProducerEntry known = log.producers().find(producerId);
+        return known != null && known.isInTransaction();
     }
 
     private boolean isLastUnwritten(ByteBuffer run) {

@@ -9,6 +9,7 @@ import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.LogTurn;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.AbortCopiedTransactions;
 import akkord.protocol.partition.PartitionCommand.Append;
 import akkord.protocol.partition.PartitionCommand.AppendCopied;
@@ -81,6 +82,7 @@ abstract class Phase extends AbstractBehavior<PartitionMessage> {
                 .onMessage(EndTransaction.class, this::onEndTransaction)
                 .onMessage(AppendCopied.class, this::onAppendCopied)
                 .onMessage(AbortCopiedTransactions.class, this::onAbortCopied)
+                .onMessage(PartitionCommand.TruncateCopied.class, this::onTruncateCopied)
                 .onMessage(DescribeProducers.class, this::onDescribeProducers)
                 .onMessage(MoveLog.class, this::onMoveLog)
                 .onMessage(OwnMessage.LogCopied.class, this::onLogCopied)
@@ -204,6 +206,11 @@ abstract class Phase extends AbstractBehavior<PartitionMessage> {
 
     Behavior<PartitionMessage> onAbortCopied(AbortCopiedTransactions abort) {
         Replies.send(abort.replyTo(), new AppendResult.NotAppended(refusal()));
+        return this;
+    }
+
+    Behavior<PartitionMessage> onTruncateCopied(PartitionCommand.TruncateCopied truncate) {
+        Replies.send(truncate.replyTo(), new AppendResult.NotAppended(refusal()));
         return this;
     }
 

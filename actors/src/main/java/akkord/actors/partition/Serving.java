@@ -52,6 +52,8 @@ final class Serving extends Phase {
         this.log = log;
         this.settings = settings;
         this.appends = new AppendIntake(replica, lifecycle.space, log, settings);
+        Assign assign = replica.assignment.latest();
+        if (assign != null) appends.updateMirror(assign.config());
         this.follower = new Follower(replica, lifecycle.space, lifecycle.repair, log);
         this.tiers = new TierUpkeep(replica, log);
         this.upkeep = new LogUpkeep(replica, log, tiers);
@@ -125,6 +127,14 @@ final class Serving extends Phase {
         } catch (DamagedLogException damaged) {
             return Offline.damaged(lifecycle, damaged);
         }
+    }
+
+    @Override
+    Behavior<PartitionMessage> onTruncateCopied(PartitionCommand.TruncateCopied truncate) {
+        Behavior<PartitionMessage> next = write();
+        if (next != this) super.onTruncateCopied(truncate);
+        else appends.copyWriter(settings).truncate(truncate);
+        return next;
     }
 
     @Override
@@ -246,6 +256,7 @@ final class Serving extends Phase {
         settings = TopicConfigSchema.resolve(
                 assign.config(), replica.context.brokerSettings().now());
         appends.updateSettings(settings);
+        appends.updateMirror(assign.config());
         log.updateSettings(settings);
         replica.core().flushAtLeast(settings.flushMessages(), settings.flushMillis());
         replica.core().cleanupPolicy(settings.cleanupPolicy());

@@ -12,6 +12,7 @@ import akkord.actors.partition.append.PendingAppend;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.AppendResult;
+import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.AbortCopiedTransactions;
 import akkord.protocol.partition.PartitionCommand.Append;
 import akkord.protocol.partition.PartitionCommand.AppendCopied;
@@ -76,6 +77,8 @@ final class StrayCommands extends AbstractBehavior<DeadLetter> {
         else if (command instanceof AppendCopied copy) refuse(copy);
         else if (command instanceof AbortCopiedTransactions abort)
             Replies.send(abort.replyTo(), new AppendResult.NotAppended(GONE));
+        else if (command instanceof PartitionCommand.TruncateCopied truncate)
+            Replies.send(truncate.replyTo(), new AppendResult.NotAppended(GONE));
         else if (command instanceof DescribeProducers describe)
             Replies.send(describe.replyTo(), new ProducersResult(List.of(), GONE));
         // A request to delete the files gets no response, because they were not deleted.

@@ -6,6 +6,7 @@ import akka.pattern.StatusReply;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
@@ -14,6 +15,7 @@ import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.QuotaChange;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +63,19 @@ public sealed interface ControllerCommand extends ControllerMessage {
             implements Question<TopicResults> {}
 
     /** @param total the new count, all told @param assignment of the new ones, or empty */
-    record MorePartitions(String topic, int total, List<List<Integer>> assignment) {}
+    record MorePartitions(
+            String topic,
+            int total,
+            List<List<Integer>> assignment,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String mirror) {
+
+        /** For a topic that no mirror copies. Only its mirror may add partitions to another. */
+        public MorePartitions(String topic, int total, List<List<Integer>> assignment) {
+            this(topic, total, assignment, null);
+        }
+    }
 
     record AlterConfigs(List<ConfigChange> changes, boolean validateOnly, ActorRef<TopicResults> replyTo)
             implements Question<TopicResults> {}
@@ -271,6 +285,25 @@ public sealed interface ControllerCommand extends ControllerMessage {
             return new SecurityResult(why, List.of());
         }
     }
+
+    /** Stores a mirror, if its revision is the stored one, or 0 for a new mirror. Answered with one result. */
+    record PutMirror(MirrorImage mirror, ActorRef<TopicResults> replyTo) implements Question<TopicResults> {}
+
+    /** Refused while the mirror has a topic that is not promoted. Answered with one result. */
+    record DeleteMirror(String name, ActorRef<TopicResults> replyTo) implements Question<TopicResults> {}
+
+    /** Like {@link CreateTopics}, for topics that are read-only from the start. */
+    record CreateMirroredTopics(
+            String mirror,
+            List<NewTopic> topics,
+            Map<String, TopicId> sourceIds,
+            long nowMillis,
+            ActorRef<TopicResults> replyTo)
+            implements Question<TopicResults> {}
+
+    /** Takes all steps or none. Answered with one result. */
+    record AlterMirroredTopics(String mirror, List<MirrorStep> steps, ActorRef<TopicResults> replyTo)
+            implements Question<TopicResults> {}
 
     /** Subscribes to {@link MetadataUpdate}s, beginning with the whole image. */
     record Subscribe(int nodeId, ActorRef<MetadataUpdate> subscriber) implements ControllerCommand {}

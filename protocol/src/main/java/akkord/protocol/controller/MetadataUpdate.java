@@ -1,9 +1,11 @@
 package akkord.protocol.controller;
 
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.SecurityChange;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ public sealed interface MetadataUpdate extends ControllerMessage {
      * @param nodeConfig new or changed, whole; an empty map removes all of a node's settings
      * @param groupConfig the same, by group; an older Akkord sends none
      * @param security changes of users, ACLs and quotas; an older Akkord sends none
+     * @param mirrors only in the {@link Part}s of a whole image: a change of a mirror is sent as a whole image
      */
     record Delta(
             long version,
@@ -46,12 +49,38 @@ public sealed interface MetadataUpdate extends ControllerMessage {
             List<Integer> removedNodes,
             Map<Integer, Map<String, String>> nodeConfig,
             Map<String, Map<String, String>> groupConfig,
-            SecurityChange security)
+            SecurityChange security,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MirrorImage> mirrors)
             implements MetadataUpdate {
 
         public Delta {
             groupConfig = groupConfig == null ? Map.of() : groupConfig;
             security = security == null ? SecurityChange.NONE : security;
+            mirrors = mirrors == null ? List.of() : mirrors;
+        }
+
+        /** Without mirrors. */
+        public Delta(
+                long version,
+                int controllerNode,
+                List<TopicImage> topics,
+                List<String> deletedTopics,
+                List<NodeImage> nodes,
+                List<Integer> removedNodes,
+                Map<Integer, Map<String, String>> nodeConfig,
+                Map<String, Map<String, String>> groupConfig,
+                SecurityChange security) {
+            this(
+                    version,
+                    controllerNode,
+                    topics,
+                    deletedTopics,
+                    nodes,
+                    removedNodes,
+                    nodeConfig,
+                    groupConfig,
+                    security,
+                    List.of());
         }
 
         /** Without users, ACLs and quotas. */

@@ -5,6 +5,7 @@ import akkord.protocol.controller.MetadataUpdate.Part;
 import akkord.protocol.controller.MetadataUpdate.Whole;
 import akkord.protocol.metadata.ImageBytes;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +109,8 @@ public final class UpdateParts {
                 removedNodes,
                 nodeConfig,
                 groupConfig,
-                SecurityChange.join(parts.stream().map(Delta::security).toList()));
+                SecurityChange.join(parts.stream().map(Delta::security).toList()),
+                parts.stream().flatMap(part -> part.mirrors().stream()).toList());
     }
 
     private static MetadataImage image(String clusterId, Delta all) {
@@ -123,7 +126,8 @@ public final class UpdateParts {
                 topics,
                 all.nodeConfig(),
                 all.groupConfig(),
-                SecurityImage.of(all.security()));
+                SecurityImage.of(all.security()),
+                all.mirrors().stream().collect(Collectors.toUnmodifiableMap(MirrorImage::name, mirror -> mirror)));
     }
 
     /** Splits one update into parts. */
@@ -140,6 +144,7 @@ public final class UpdateParts {
         private Map<Integer, Map<String, String>> nodeConfig = new HashMap<>();
         private Map<String, Map<String, String>> groupConfig = new HashMap<>();
         private final List<SecurityChange> security = new ArrayList<>();
+        private List<MirrorImage> mirrors = new ArrayList<>();
         private long bytes;
 
         Cutting(int partBytesMax) {
@@ -156,7 +161,8 @@ public final class UpdateParts {
                     List.of(),
                     image.nodeConfig(),
                     image.groupConfig(),
-                    image.security().whole()));
+                    image.security().whole(),
+                    List.copyOf(image.mirrors().values())));
         }
 
         void add(Delta delta) {
@@ -178,6 +184,10 @@ public final class UpdateParts {
             for (SecurityChange one : delta.security().split()) {
                 makeRoom(one.estimatedBytes());
                 security.add(one);
+            }
+            for (MirrorImage mirror : delta.mirrors()) {
+                makeRoom(mirror.estimatedBytes());
+                mirrors.add(mirror);
             }
             for (String name : delta.deletedTopics()) {
                 makeRoom(10 + name.length());
@@ -219,7 +229,9 @@ public final class UpdateParts {
                     removedNodes,
                     nodeConfig,
                     groupConfig,
-                    SecurityChange.join(security)));
+                    SecurityChange.join(security),
+                    mirrors));
+            mirrors = new ArrayList<>();
             security.clear();
             topics = new ArrayList<>();
             deletedTopics = new ArrayList<>();

@@ -27,6 +27,7 @@ public enum Feature {
     SCHEMA_REGISTRY(4, "the schema registry, and ACLs of subjects"),
     TIERED_STORAGE(4, "tiered storage"),
     COPIED_BATCHES(4, "appending batches at their original offsets"),
+    MIRRORS(4, "mirrors"),
     RELAYED_READS(4, "reserving memory before records of another node arrive"),
     SCHEMA_VALIDATION(4, "topics that check records against schemas"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),

@@ -20,6 +20,9 @@ public final class ImageBytes {
                             ? 0
                             : 3L * (before.by().length() + before.values().length()));
         }
+        MirroredTopic mirror = topic.mirror();
+        if (mirror != null)
+            bytes += 400 + 50L * (mirror.stopped().size() + mirror.discarding().size());
         for (PartitionImage partition : topic.partitions()) bytes += of(partition);
         return bytes;
     }

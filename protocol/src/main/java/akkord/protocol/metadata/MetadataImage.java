@@ -5,6 +5,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.security.SecurityImage;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodeConfig dynamic node settings: by node id, and under {@code -1} those of all nodes
  * @param groupConfig settings of single groups, by the group's name; only what was set
  * @param security users, ACLs and quotas
+ * @param mirrors by name
  */
 public record MetadataImage(
         long version,
@@ -32,7 +34,32 @@ public record MetadataImage(
         @JsonIgnore Map<TopicId, String> topicNames,
         Map<Integer, Map<String, String>> nodeConfig,
         Map<String, Map<String, String>> groupConfig,
-        SecurityImage security) {
+        SecurityImage security,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, MirrorImage> mirrors) {
+
+    /** Without mirrors. */
+    public MetadataImage(
+            long version,
+            String clusterId,
+            int controllerNode,
+            Map<Integer, NodeImage> nodes,
+            Map<String, TopicImage> topics,
+            Map<TopicId, String> topicNames,
+            Map<Integer, Map<String, String>> nodeConfig,
+            Map<String, Map<String, String>> groupConfig,
+            SecurityImage security) {
+        this(
+                version,
+                clusterId,
+                controllerNode,
+                nodes,
+                topics,
+                topicNames,
+                nodeConfig,
+                groupConfig,
+                security,
+                Map.of());
+    }
 
     public static final MetadataImage EMPTY = new MetadataImage(0, "", -1, Map.of(), Map.of(), Map.of(), Map.of());
 
@@ -93,11 +120,25 @@ public record MetadataImage(
         return of(version, clusterId, controllerNode, nodes, topics, nodeConfig, groupConfig, null);
     }
 
+    /** As below, without mirrors. */
+    public static MetadataImage of(
+            long version,
+            String clusterId,
+            int controllerNode,
+            Map<Integer, NodeImage> nodes,
+            Map<String, TopicImage> topics,
+            Map<Integer, Map<String, String>> nodeConfig,
+            @Nullable Map<String, Map<String, String>> groupConfig,
+            @Nullable SecurityImage security) {
+        return of(version, clusterId, controllerNode, nodes, topics, nodeConfig, groupConfig, security, null);
+    }
+
     /**
      * The image with {@code topicNames} derived.
      *
      * @param groupConfig null: sent by an older Akkord
      * @param security the same
+     * @param mirrors null if there are none
      */
     @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
     public static MetadataImage of(
@@ -108,7 +149,8 @@ public record MetadataImage(
             Map<String, TopicImage> topics,
             Map<Integer, Map<String, String>> nodeConfig,
             @Nullable Map<String, Map<String, String>> groupConfig,
-            @Nullable SecurityImage security) {
+            @Nullable SecurityImage security,
+            @Nullable Map<String, MirrorImage> mirrors) {
         Map<TopicId, String> names = new HashMap<>();
         topics.values().forEach(topic -> names.put(topic.id(), topic.name()));
         return new MetadataImage(
@@ -120,12 +162,13 @@ public record MetadataImage(
                 names,
                 nodeConfig,
                 groupConfig == null ? Map.of() : groupConfig,
-                security == null ? SecurityImage.EMPTY : security);
+                security == null ? SecurityImage.EMPTY : security,
+                mirrors == null ? Map.of() : mirrors);
     }
 
     public MetadataImage withSecurity(SecurityImage other) {
         return new MetadataImage(
-                version, clusterId, controllerNode, nodes, topics, topicNames, nodeConfig, groupConfig, other);
+                version, clusterId, controllerNode, nodes, topics, topicNames, nodeConfig, groupConfig, other, mirrors);
     }
 
     /** The settings that were set on the group itself. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param routingChanges the last changes of the routing settings, oldest first
  * @param tierGeneration how often tiered storage was switched on after the topic's creation. Each generation has its own remote
  *     segments, so that switching it off and on again brings back no deleted records
+ * @param mirror null unless a mirror copies the topic, or has done so
  */
 public record TopicImage(
         String name,
@@ -28,7 +29,8 @@ public record TopicImage(
         List<PartitionImage> partitions,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Expansion> expansions,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RoutingChange> routingChanges,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tierGeneration) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tierGeneration,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable MirroredTopic mirror) {
 
     private static final int EXPANSIONS_MAX = 32;
     private static final int ROUTING_CHANGES_MAX = 4;
@@ -52,7 +54,7 @@ public record TopicImage(
     /** A topic that has never gained partitions. */
     public TopicImage(
             String name, TopicId id, boolean internal, Map<String, String> config, List<PartitionImage> partitions) {
-        this(name, id, internal, config, partitions, List.of(), List.of(), 0);
+        this(name, id, internal, config, partitions, List.of(), List.of(), 0, null);
     }
 
     /** @param version of the first image that has the new settings */
@@ -64,7 +66,7 @@ public record TopicImage(
         if (history.size() > ROUTING_CHANGES_MAX)
             history.set(0, new RoutingChange(history.get(0).version(), null));
         int generation = !isTiered() && TieredTopics.isEnabled(newConfig) ? tierGeneration + 1 : tierGeneration;
-        return new TopicImage(name, id, internal, newConfig, partitions, expansions, history, generation);
+        return new TopicImage(name, id, internal, newConfig, partitions, expansions, history, generation, mirror);
     }
 
     @JsonIgnore
@@ -79,11 +81,27 @@ public record TopicImage(
         List<Expansion> history = new ArrayList<>(expansions);
         history.add(new Expansion(version, partitions.size()));
         if (history.size() > EXPANSIONS_MAX) history.remove(0);
-        return new TopicImage(name, id, internal, config, all, history, routingChanges, tierGeneration);
+        return new TopicImage(name, id, internal, config, all, history, routingChanges, tierGeneration, mirror);
     }
 
     public TopicImage withPartitions(List<PartitionImage> newPartitions) {
-        return new TopicImage(name, id, internal, config, newPartitions, expansions, routingChanges, tierGeneration);
+        return new TopicImage(
+                name, id, internal, config, newPartitions, expansions, routingChanges, tierGeneration, mirror);
+    }
+
+    public TopicImage withMirror(@Nullable MirroredTopic other) {
+        return new TopicImage(
+                name, id, internal, config, partitions, expansions, routingChanges, tierGeneration, other);
+    }
+
+    /** Whether only its mirror writes to it. */
+    @JsonIgnore
+    public boolean isReadOnly() {
+        return mirror != null && mirror.phase() != MirroredTopic.Phase.PROMOTED;
+    }
+
+    public boolean isOfMirror(String mirrorName) {
+        return mirror != null && mirror.mirror().equals(mirrorName);
     }
 
     /**

@@ -116,6 +116,13 @@ public sealed interface PartitionCommand extends PartitionMessage {
             implements PartitionCommand {}
 
     /**
+     * Removes the batch that holds {@code offset} and all later ones from the leader of a mirrored partition that is not tiered; below
+     * the log start, it empties the log and restarts it there. Answered at once, with the new log end as the base offset. The caller
+     * must append nothing more in this leader epoch: only in the next one do the followers notice the truncation reliably.
+     */
+    record TruncateCopied(int leaderEpoch, long offset, Reply<AppendResult> replyTo) implements PartitionCommand {}
+
+    /**
      * Notifies {@code fetch} when the high watermark has passed {@code seenHighWatermark}; at once if it already has,
      * or if the replica no longer leads in {@code leaderEpoch}.
      */

@@ -202,6 +202,8 @@ final class NodeStart {
         startMetrics(checked, planes, doors.services().join(), open);
         startLiveQueriesWhenCreated(
                 checked.cache(), planes.actors(), doors.services().join());
+        startMirrorsWhenCreated(
+                checked.cache(), planes.actors(), doors.services().join());
         return new Node(settings, checked.addresses(), checked.data(), planes.actors());
     }
 
@@ -420,6 +422,15 @@ final class NodeStart {
                 () -> BESIDE.execute(() -> LiveQuerySharding.start(actors, services.liveQueries())));
     }
 
+    private static void startMirrorsWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeServices services) {
+        CompletableFuture<Runnable> started = new CompletableFuture<>();
+        cache.once(image -> !image.mirrors().isEmpty(), () -> started.completeAsync(services.mirrors()::start, BESIDE));
+        NodeStop.at(actors, Step.CLOSE_DOORS, "mirrors", () -> {
+            started.thenAccept(Runnable::run);
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
+    }
+
     private void openPartitions(Checked checked, Planes planes, MetadataImage image) {
         int opened = steps.awaitOpen(planes.partitions().open(image));
         if (planes.logs().isRecovered()) checked.notes().logsAreWhole();
@@ -435,6 +446,7 @@ final class NodeStart {
         reporters.add(planes.events().metrics());
         reporters.add(planes.schemas());
         reporters.add(planes.tiers());
+        reporters.add(services.mirrors()::metrics);
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));
         reporters.add(new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, checked.cache()));

@@ -5,6 +5,7 @@ import akkord.protocol.config.TieredTopics;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.PartitionCommand.Assign;
@@ -150,7 +151,7 @@ final class Reconciler {
         Map<String, String> defaults = Map.of(MIN_IN_SYNC, minInSync(image));
         for (TopicImage topic : image.topics().values()) {
             List<PartitionImage> partitions = topic.partitions();
-            Map<String, String> config = over(defaults, configInEffect(topic, image));
+            Map<String, String> config = over(over(defaults, configInEffect(topic, image)), mirror(topic));
             for (int number = 0; number < partitions.size(); number++) {
                 PartitionImage partition = partitions.get(number);
                 if (!partition.replicas().contains(nodeId)) continue;
@@ -178,6 +179,16 @@ final class Reconciler {
         Map<String, String> untiered = new HashMap<>(topic.config());
         untiered.remove(TieredTopics.ENABLE);
         return untiered;
+    }
+
+    private static Map<String, String> mirror(TopicImage topic) {
+        MirroredTopic mirrored = topic.mirror();
+        if (mirrored == null) return Map.of();
+        return switch (mirrored.phase()) {
+            case MIRRORING -> Map.of(MirroredTopic.MIRRORING_KEY, mirrored.mirror());
+            case PROMOTING -> Map.of(MirroredTopic.PROMOTING_KEY, mirrored.mirror());
+            case PROMOTED -> Map.of();
+        };
     }
 
     private static Map<String, String> over(Map<String, String> defaults, Map<String, String> config) {

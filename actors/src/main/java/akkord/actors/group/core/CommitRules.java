@@ -2,6 +2,7 @@ package akkord.actors.group.core;
 
 import akkord.actors.group.core.consumer.MemberRefusals;
 import akkord.actors.group.core.streams.StreamsCoordination;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RequestNumber;
 import akkord.protocol.domain.TopicIdPartition;
@@ -12,6 +13,8 @@ import akkord.protocol.group.GroupRequest.Dialect;
 import akkord.protocol.group.GroupRequest.OffsetToCommit;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.MirroredTopic;
+import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -86,10 +89,33 @@ final class CommitRules {
             Refusal refused = check.problem(offset);
             if (refused == null && isOvertaken(commit.number(), offset.partition()))
                 refused = GroupRefusals.overtaken();
+            if (refused == null && isOfMirror(commit.number())) refused = mirrorProblem(offset, image);
             refusals.add(refused);
             if (refused == null) kept.add(committed(offset, commit.number(), image, now));
         }
         return new Checked(kept, refusals);
+    }
+
+    private static boolean isOfMirror(@Nullable RequestNumber number) {
+        return number != null && number.sender() == MirroredTopic.OFFSET_SENDER;
+    }
+
+    /**
+     * A mirror replaces only its own offsets, and those from before it took the topic over. So a group that reads here keeps its
+     * position while it has no members. A commit that arrives after the topic's promotion changes nothing.
+     */
+    private @Nullable Refusal mirrorProblem(OffsetToCommit offset, MetadataImage image) {
+        MirroredTopic topic =
+                image.topic(offset.topicId()).map(TopicImage::mirror).orElse(null);
+        if (topic == null || topic.phase() != MirroredTopic.Phase.MIRRORING)
+            return new Refusal(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "topic " + offset.partition().topic() + " is not being mirrored");
+        boolean readsHere = state.offsetsOf(offset.partition())
+                .anyMatch(stored -> !isOfMirror(stored.number()) && stored.committedMillis() >= topic.sinceMillis());
+        return readsHere
+                ? new Refusal(ErrorCode.NON_EMPTY_GROUP, "the group has committed offsets of its own here")
+                : null;
     }
 
     /** Whether a later request of the same sender has set the partition's offset, committed or pending. */

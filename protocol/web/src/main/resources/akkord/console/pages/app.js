@@ -10,6 +10,7 @@ import { Cluster } from './cluster.js';
 import { Group } from './group.js';
 import { Groups } from './groups.js';
 import { Jump } from './jump.js';
+import { Mirror, Mirrors } from './mirrors.js';
 import { Mqtt } from './mqtt.js';
 import { NodePage } from './node.js';
 import { Queue } from './queue.js';
@@ -35,6 +36,7 @@ const SECTIONS = [
   { id: 'sql', title: 'SQL', All: Sql },
   { id: 'transactions', title: 'Transactions', All: Transactions, One: Transaction },
   { id: 'balance', title: 'Balance', All: Balance },
+  { id: 'mirrors', title: 'Mirrors', All: Mirrors, One: Mirror },
   { id: 'security', title: 'Security', All: Security, One: Security, titleOf: () => 'Security' },
   { id: 'mqtt', title: 'MQTT', All: Mqtt },
 ];

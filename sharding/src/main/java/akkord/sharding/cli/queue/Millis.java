@@ -7,7 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads and writes durations such as {@code 250ms}, {@code 30s} and {@code 7d}. */
-final class Millis implements ITypeConverter<Long> {
+public final class Millis implements ITypeConverter<Long> {
 
     private static final Pattern DURATION = Pattern.compile("(\\d{1,10})(ms|s|m|h|d)");
     private static final List<String> UNITS = List.of("d", "h", "m", "s", "ms");

@@ -3,8 +3,7 @@ package akkord.sharding.cli.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.grpc.v1.ImportSchemasRequest;
-import akkord.protocol.grpc.v1.SchemaVersion;
-import akkord.protocol.grpc.v1.SubjectSettings;
+import akkord.protocol.services.registry.remote.RegistryImport;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
@@ -12,16 +11,13 @@ import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.SchemaMethods;
 import akkord.sharding.client.ServerRefusedException;
-import com.google.common.collect.Lists;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,9 +40,6 @@ import picocli.CommandLine.Spec;
             "  akkord schema import http://registry.example.org:8081"
         })
 final class SchemaImportCommand implements Callable<Integer> {
-
-    private static final int BATCH_BYTES_MAX = 256 << 10;
-    private static final int SETTINGS_PER_BATCH = 500;
 
     @Parameters(paramLabel = "URL", description = "A registry with Confluent's REST API.")
     private String url = "";
@@ -74,16 +67,18 @@ final class SchemaImportCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    private int copied;
     private int leftOut;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        OtherRegistry source = new OtherRegistry(checkedUrl(), authorization());
+        String source = checkedUrl();
+        String authorization = authorization();
+        int copied;
         try (AkkordClient node = connection.open()) {
             // fails early if the node cannot be reached, or the user lacks the right
-            send(node, ImportSchemasRequest.newBuilder());
-            copy(source, node);
+            node.call(SchemaMethods.IMPORT, ImportSchemasRequest.getDefaultInstance());
+            copied = new RegistryImport(source, authorization, request -> send(node, request), this::leaveOut)
+                    .run(dropContracts);
         }
         Invocation.out(spec).println("Imported " + Quantities.count(copied, "version") + ".");
         if (leftOut > 0)
@@ -92,66 +87,20 @@ final class SchemaImportCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void copy(OtherRegistry source, AkkordClient node) throws IOException, InterruptedException {
-        List<SubjectSettings> settings = new ArrayList<>();
-        source.settings("").ifPresent(settings::add);
-        List<SchemaVersion> versions = new ArrayList<>();
-        int highestId = 0;
-        for (String subject : source.subjects()) {
-            if (subject.startsWith(":.")) {
-                leaveOut("subject " + subject
-                        + " is in a schema context, and this registry has only the default context");
-                continue;
-            }
-            source.settings(subject).ifPresent(settings::add);
-            for (OtherRegistry.Version found : source.versions(subject)) {
-                SchemaVersion version = found.version();
-                highestId = Math.max(highestId, version.getId());
-                if (!found.hasContract() || dropContracts) versions.add(version);
-                else leaveOut(describe(version) + " has metadata or rules; --drop-contracts copies it without them");
-            }
-        }
-        if (highestId > 0) send(node, ImportSchemasRequest.newBuilder().setNextId(source.highestId(highestId) + 1));
-        List<SchemaVersion> batch = new ArrayList<>();
-        int bytes = 0;
-        for (SchemaVersion version : ImportOrder.of(versions)) {
-            if (bytes + version.getSerializedSize() > BATCH_BYTES_MAX) {
-                sendVersions(node, batch);
-                batch.clear();
-                bytes = 0;
-            }
-            batch.add(version);
-            bytes += version.getSerializedSize();
-        }
-        sendVersions(node, batch);
-        for (List<SubjectSettings> some : Lists.partition(settings, SETTINGS_PER_BATCH))
-            send(node, ImportSchemasRequest.newBuilder().addAllSettings(some));
-    }
-
-    /** After a refusal the versions are sent one by one, so that only the faulty ones are left out. */
-    private void sendVersions(AkkordClient node, List<SchemaVersion> versions) throws InterruptedException {
+    private static @Nullable String send(AkkordClient node, ImportSchemasRequest request) throws InterruptedException {
         try {
-            send(node, ImportSchemasRequest.newBuilder().addAllVersions(versions));
-            copied += versions.size();
+            node.call(SchemaMethods.IMPORT, request);
+            return null;
         } catch (ServerRefusedException refused) {
             if (refused.code() != Status.Code.INVALID_ARGUMENT && refused.code() != Status.Code.FAILED_PRECONDITION)
                 throw refused;
-            if (versions.size() == 1) leaveOut(String.valueOf(refused.getMessage()));
-            else for (SchemaVersion version : versions) sendVersions(node, List.of(version));
+            return String.valueOf(refused.getMessage());
         }
-    }
-
-    private static void send(AkkordClient node, ImportSchemasRequest.Builder request) throws InterruptedException {
-        node.call(SchemaMethods.IMPORT, request.build());
     }
 
     private void leaveOut(String reason) {
         leftOut++;
         Invocation.err(spec).println("akkord: left out: " + reason);
-    }
-
-    private static String describe(SchemaVersion version) {
-        return "version " + version.getVersion() + " of subject " + version.getSubject();
     }
 
     private String checkedUrl() {

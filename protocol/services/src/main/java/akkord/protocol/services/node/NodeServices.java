@@ -14,6 +14,8 @@ import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.Features;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
+import akkord.protocol.grpc.v1.Mirrors;
+import akkord.protocol.grpc.v1.MirrorsClient;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorClient;
 import akkord.protocol.grpc.v1.Mqtt;
@@ -67,6 +69,9 @@ import akkord.protocol.services.fanout.SharedReader;
 import akkord.protocol.services.feature.FeaturesService;
 import akkord.protocol.services.fetch.RemoteFetch;
 import akkord.protocol.services.group.GroupsService;
+import akkord.protocol.services.mirror.MirrorContext;
+import akkord.protocol.services.mirror.MirrorSettings;
+import akkord.protocol.services.mirror.MirrorsService;
 import akkord.protocol.services.monitor.MonitorContext;
 import akkord.protocol.services.monitor.MonitorService;
 import akkord.protocol.services.monitor.MonitorSettings;
@@ -130,6 +135,7 @@ public final class NodeServices {
     private final HealthService health;
     private final List<WebSocketEndpoint> webSockets = new CopyOnWriteArrayList<>();
     private final MonitorService monitor;
+    private final MirrorsService mirrors;
     private final DeadLetters deadLetters;
     private final Supplier<SharedReader> sharedReader;
     private final SequencedWrites sequencedWrites;
@@ -162,6 +168,8 @@ public final class NodeServices {
                 Suppliers.memoize(() -> temporaryQueues.get().open());
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
         sql = new LazySql(system, context, creation, this::client);
+        Schemas schemas = schemas(system, context);
+        mirrors = new MirrorsService(system, () -> forMirrors(system, context, settings, schemas));
         List<Service<?>> all = new ArrayList<>(List.of(
                 new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
                 new Service<>(Fetch.name, Fetch.class, fetch),
@@ -170,7 +178,7 @@ public final class NodeServices {
                 Service.perCaller(Sql.name, Sql.class, sql::of),
                 new Service<>(Topics.name, Topics.class, topics(system, context, topics, creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
-                new Service<>(Schemas.name, Schemas.class, schemas(system, context)),
+                new Service<>(Schemas.name, Schemas.class, schemas),
                 new Service<>(Groups.name, Groups.class, groups),
                 new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(allQueues)),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
@@ -179,6 +187,7 @@ public final class NodeServices {
                 new Service<>(
                         Features.name, Features.class, new FeaturesService(context.metadata(), context.controller())),
                 new Service<>(Backups.name, Backups.class, backups(system, context)),
+                new Service<>(Mirrors.name, Mirrors.class, mirrors),
                 new Service<>(Mqtt.name, Mqtt.class, mqtt),
                 new Service<>(Balance.name, Balance.class, balance(context)),
                 new Service<>(Cluster.name, Cluster.class, cluster(system, context))));
@@ -272,6 +281,11 @@ public final class NodeServices {
     /** Checks no rights. Creates the SQL service. */
     public NamedQueries liveQueries() {
         return sql.service().named();
+    }
+
+    /** Checks no rights. */
+    public MirrorsService mirrors() {
+        return mirrors;
     }
 
     public HealthService health() {
@@ -379,6 +393,31 @@ public final class NodeServices {
                         context.queues(),
                         topic -> configs.of(topic).cleanupPolicy().compacts()
                                 || topic.config().containsKey(QueueConfig.KEY)));
+    }
+
+    private static MirrorContext forMirrors(
+            ActorSystem<?> system, DoorContext context, ServiceSettings settings, Schemas schemas) {
+        PeerClients<MirrorsClient> peers = new PeerClients<>(
+                context.peers(system),
+                MirrorsClient::create,
+                channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
+        return new MirrorContext(
+                context.nodeId(),
+                context.metadata(),
+                context.controller(),
+                context.leaders(),
+                context.settings(),
+                context.groups(),
+                new SecurityAdmin(
+                        context.controller(),
+                        context.metadata(),
+                        context.security().authorizer(),
+                        settings.topicServesWithin()),
+                schemas,
+                context.events(),
+                NodeMemory.of(system),
+                peers::of,
+                MirrorSettings.from(system.settings().config()));
     }
 
     private static Balance balance(DoorContext context) {

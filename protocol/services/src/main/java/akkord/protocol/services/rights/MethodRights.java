@@ -183,6 +183,18 @@ public final class MethodRights {
             row("Backups/ListStoredTopics").needsOnCluster(ALTER),
             row("Backups/CutStoredTopics").needsOnCluster(ALTER),
             row("Backups/RestoreStoredPartition").needsOnCluster(ALTER),
+            // A mirror makes the nodes connect anywhere, and can copy ACLs, so it needs the right that can also grant
+            // any ACL.
+            row("Mirrors/Create").needsOnCluster(ALTER),
+            row("Mirrors/Alter").needsOnCluster(ALTER),
+            row("Mirrors/List").needsOnCluster(DESCRIBE),
+            row("Mirrors/Describe").needsOnCluster(DESCRIBE).shows(MirrorRights::described),
+            row("Mirrors/Pause").needsOnCluster(ALTER),
+            row("Mirrors/Resume").needsOnCluster(ALTER),
+            row("Mirrors/Promote").needsOnCluster(ALTER),
+            row("Mirrors/Verify").needsOnCluster(ALTER),
+            row("Mirrors/Delete").needsOnCluster(ALTER),
+            row("Mirrors/MeasureNode").openTo(Audience.NODES),
             // MQTT. A route or a rule can grant access to any topic, so it needs the right that can also grant any ACL.
             row("Mqtt/SetRoute").needsOnCluster(ALTER),
             row("Mqtt/RemoveRoute").needsOnCluster(ALTER),

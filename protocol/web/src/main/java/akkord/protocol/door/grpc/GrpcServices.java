@@ -16,6 +16,8 @@ import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchHandlerFactory;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.GroupsHandlerFactory;
+import akkord.protocol.grpc.v1.Mirrors;
+import akkord.protocol.grpc.v1.MirrorsHandlerFactory;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorHandlerFactory;
 import akkord.protocol.grpc.v1.Mqtt;
@@ -64,6 +66,7 @@ final class GrpcServices {
             new ServiceRow<>(Security.description, Security.class, SecurityHandlerFactory::create),
             new ServiceRow<>(Features.description, Features.class, FeaturesHandlerFactory::create),
             new ServiceRow<>(Backups.description, Backups.class, BackupsHandlerFactory::create),
+            new ServiceRow<>(Mirrors.description, Mirrors.class, MirrorsHandlerFactory::create),
             new ServiceRow<>(Mqtt.description, Mqtt.class, MqttHandlerFactory::create),
             new ServiceRow<>(Balance.description, Balance.class, BalanceHandlerFactory::create),
             new ServiceRow<>(Cluster.description, Cluster.class, ClusterHandlerFactory::create),

@@ -35,6 +35,7 @@ import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.DescribeMirrorRequest;
 import akkord.protocol.grpc.v1.DescribeNodeConfigRequest;
 import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
@@ -50,6 +51,7 @@ import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.KickMqttClientRequest;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
+import akkord.protocol.grpc.v1.ListMirrorsRequest;
 import akkord.protocol.grpc.v1.ListMqttClientsRequest;
 import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
 import akkord.protocol.grpc.v1.ListMqttRoutesRequest;
@@ -65,9 +67,11 @@ import akkord.protocol.grpc.v1.MeasureGroupsRequest;
 import akkord.protocol.grpc.v1.MeasureNodesRequest;
 import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
+import akkord.protocol.grpc.v1.Mirrors;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.PauseBalanceRequest;
+import akkord.protocol.grpc.v1.PauseMirrorRequest;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Producer;
@@ -79,6 +83,7 @@ import akkord.protocol.grpc.v1.RegisterSchemaRequest;
 import akkord.protocol.grpc.v1.RemoveAclsRequest;
 import akkord.protocol.grpc.v1.RemoveUserRequest;
 import akkord.protocol.grpc.v1.ResumeBalanceRequest;
+import akkord.protocol.grpc.v1.ResumeMirrorRequest;
 import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.grpc.v1.ScrapeRequest;
 import akkord.protocol.grpc.v1.Security;
@@ -154,6 +159,10 @@ public final class ConsoleRoutes {
                 unary(Payloads.class, "Decode", DecodeRecordsRequest::getDefaultInstance, Payloads::decode),
                 unary(Payloads.class, "Encode", EncodePayloadsRequest::getDefaultInstance, Payloads::encode),
                 streaming(Sql.class, "Execute", SqlRequest::getDefaultInstance, Sql::execute),
+                unary(Mirrors.class, "List", ListMirrorsRequest::getDefaultInstance, Mirrors::list),
+                unary(Mirrors.class, "Describe", DescribeMirrorRequest::getDefaultInstance, Mirrors::describe),
+                unary(Mirrors.class, "Pause", PauseMirrorRequest::getDefaultInstance, Mirrors::pause),
+                unary(Mirrors.class, "Resume", ResumeMirrorRequest::getDefaultInstance, Mirrors::resume),
                 unary(Groups.class, "List", ListGroupsRequest::getDefaultInstance, Groups::list),
                 unary(Groups.class, "Describe", DescribeGroupRequest::getDefaultInstance, Groups::describe),
                 unary(Groups.class, "SetOffsets", SetGroupOffsetsRequest::getDefaultInstance, Groups::setOffsets),

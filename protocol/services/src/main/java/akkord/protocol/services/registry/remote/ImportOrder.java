@@ -1,4 +1,4 @@
-package akkord.sharding.cli.schema;
+package akkord.protocol.services.registry.remote;
 
 import akkord.protocol.grpc.v1.SchemaVersion;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package akkord.sharding.cli.schema;
+package akkord.protocol.services.registry.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,0 +1,83 @@
+package akkord.sharding.cli.mirror;
+
+import akkord.protocol.grpc.v1.AlterMirrorRequest;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.MirrorMethods;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord mirror alter}. */
+@Command(
+        name = "alter",
+        description = "Change a mirror's rate, patterns or login.",
+        footer = {"", "Example:", "  akkord mirror alter old --max-rate 50MiB"})
+final class MirrorAlterCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "NAME", description = "The mirror's name.")
+    private String name = "";
+
+    @Option(
+            names = "--from",
+            paramLabel = "HOST:PORT",
+            description = "Ports of the same source. Replaces the client properties too.")
+    private @Nullable String servers;
+
+    @Option(names = "--client-properties", paramLabel = "FILE", description = "The new properties; needs --from.")
+    private @Nullable Path properties;
+
+    @Option(
+            names = "--topics",
+            paramLabel = "PATTERN",
+            description = "The topics that are added from now on. Mirrored ones stay.")
+    private @Nullable String topics;
+
+    @Option(names = "--groups", paramLabel = "PATTERN", description = "The groups whose offsets follow.")
+    private @Nullable String groups;
+
+    @Option(
+            names = "--max-rate",
+            paramLabel = "BYTES",
+            converter = RateConverter.class,
+            description = "The most bytes a second; 0 for no limit.")
+    private @Nullable Long rate;
+
+    @Option(
+            names = "--skip-lost-records",
+            arity = "1",
+            paramLabel = "true|false",
+            description = "Whether to continue where the source deletes records before they are copied.")
+    private @Nullable Boolean skipsLost;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (properties != null && servers == null) throw Invocation.misuse(spec, "--client-properties needs --from.");
+        AlterMirrorRequest.Builder request = AlterMirrorRequest.newBuilder();
+        if (servers != null) request.setSource(ClientProperties.source(servers, properties));
+        if (topics != null) request.setTopics(topics);
+        if (groups != null) request.setGroups(groups);
+        if (rate != null) request.setMaxBytesPerSecond(rate);
+        if (skipsLost != null) request.setSkipLostRecords(skipsLost);
+        if (request.getAllFields().isEmpty()) throw Invocation.misuse(spec, "Say what to change.");
+        try (AkkordClient client = connection.open()) {
+            client.call(MirrorMethods.ALTER, request.setName(name).build(), MirrorCommand.ANSWER_WITHIN);
+        }
+        Invocation.out(spec).println("Changed mirror " + name + ".");
+        return 0;
+    }
+}

@@ -1,0 +1,122 @@
+package akkord.sharding.cli.mirror;
+
+import akkord.protocol.grpc.v1.CreateMirrorRequest;
+import akkord.protocol.grpc.v1.MirrorDescription;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.MirrorMethods;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord mirror create}. */
+@Command(
+        name = "create",
+        description = "Begin to copy topics from a cluster that speaks Kafka's protocol, with the same offsets.",
+        footer = {
+            "",
+            "The topics are read-only here until `akkord mirror promote`.",
+            "",
+            "Example:",
+            "  akkord mirror create old --from kafka.example.org:9092 --topics 'orders.*'"
+        })
+final class MirrorCreateCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "NAME", description = "The mirror's name.")
+    private String name = "";
+
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "Kafka ports of the source, separated by commas.")
+    private String servers = "";
+
+    @Option(
+            names = "--client-properties",
+            paramLabel = "FILE",
+            description = "A Kafka client's properties, for TLS and SASL at the source.")
+    private @Nullable Path properties;
+
+    @Option(
+            names = "--topics",
+            paramLabel = "PATTERN",
+            description = "A regular expression for the whole name (default: all topics).")
+    private String topics = "";
+
+    @Option(names = "--groups", paramLabel = "PATTERN", description = "The groups whose offsets follow (default: all).")
+    private String groups = "";
+
+    @Option(
+            names = "--max-rate",
+            paramLabel = "BYTES",
+            converter = RateConverter.class,
+            description = "The most bytes a second, such as 20MiB (default: no limit).")
+    private long rate;
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "The replication factor here (default: the source's, at most the number of nodes).")
+    private int replicas;
+
+    @Option(names = "--acls", description = "Let the ACLs of these topics, of groups and of transactional ids follow.")
+    private boolean acls;
+
+    @Option(
+            names = "--schemas",
+            paramLabel = "URL",
+            description = "Let the schemas of this registry follow, with their ids.")
+    private String registry = "";
+
+    @Option(
+            names = "--existing-topics",
+            description = "Take over the topics that exist here, and copy only what they lack.")
+    private boolean existing;
+
+    @Option(
+            names = "--skip-lost-records",
+            description = "Continue, instead of stopping, where the source deletes records before they are copied.")
+    private boolean skipsLost;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        CreateMirrorRequest request = CreateMirrorRequest.newBuilder()
+                .setName(name)
+                .setSource(ClientProperties.source(servers, properties))
+                .setTopics(topics)
+                .setGroups(groups)
+                .setMaxBytesPerSecond(rate)
+                .setReplicationFactor(replicas)
+                .setAcls(acls)
+                .setSchemaRegistry(registry)
+                .setExistingTopics(existing)
+                .setSkipLostRecords(skipsLost)
+                .build();
+        try (AkkordClient client = connection.open()) {
+            MirrorDescription mirror = client.call(MirrorMethods.CREATE, request, MirrorCommand.ANSWER_WITHIN);
+            PrintWriter out = Invocation.out(spec);
+            out.println("Created mirror " + name + ": it copies " + MirrorText.size(mirror.getSummary()) + " from "
+                    + servers + ".");
+            if (mirror.getPartitionsCount() == 0)
+                out.println("No topic that the source shows matches yet; new ones will follow.");
+            MirrorText.printNotes(mirror.getNotesList(), out);
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,117 @@
+package akkord.sharding.cli.mirror;
+
+import akkord.protocol.grpc.v1.PromoteMirrorRequest;
+import akkord.protocol.grpc.v1.PromoteMirrorResponse;
+import akkord.sharding.cli.CommandFailedException;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.Quantities;
+import akkord.sharding.cli.queue.Millis;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.MirrorMethods;
+import akkord.sharding.client.ServerRefusedException;
+import io.grpc.Status;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord mirror promote}. */
+@Command(
+        name = "promote",
+        description = "End the copying of topics, and make them writable.",
+        footer = {
+            "",
+            "Stop the source's producers and consumers first. The command waits until all",
+            "records and offsets are here. If it is interrupted, run it again.",
+            "",
+            "Example:",
+            "  akkord mirror promote old"
+        })
+final class MirrorPromoteCommand implements Callable<Integer> {
+
+    private static final long PAUSE_MILLIS = 200;
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The mirror's name.")
+    private String name = "";
+
+    @Parameters(index = "1..*", paramLabel = "TOPIC", description = "Only these topics (default: all).")
+    private List<String> topics = new ArrayList<>();
+
+    @Option(names = "--force", description = "The source is gone: keep what is here, and abort the open transactions.")
+    private boolean isForced;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            converter = Millis.class,
+            description = "Give up after this time (default: 10m).")
+    private long waitMillis = 600_000;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PromoteMirrorRequest request = PromoteMirrorRequest.newBuilder()
+                .setName(name)
+                .addAllTopics(topics)
+                .setForce(isForced)
+                .build();
+        long startNanos = System.nanoTime();
+        long missing = 0;
+        String shown = "";
+        try (AkkordClient client = connection.open()) {
+            while (true) {
+                PromoteMirrorResponse response = attempt(client, request);
+                missing = Math.max(missing, response.getMissingRecords());
+                String waitingFor = MirrorText.printable(response.getWaitingFor());
+                if (waitingFor.isEmpty()) return report(response, missing);
+                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) > waitMillis)
+                    throw new CommandFailedException("The promotion is not complete: it waits for " + waitingFor + ".");
+                if (!waitingFor.equals(shown)) Invocation.err(spec).println("Waiting for " + waitingFor);
+                shown = waitingFor;
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        }
+    }
+
+    /** An attempt may be repeated, for example after the controller has moved. */
+    private static PromoteMirrorResponse attempt(AkkordClient client, PromoteMirrorRequest request)
+            throws InterruptedException {
+        try {
+            return client.call(MirrorMethods.PROMOTE, request, MirrorCommand.ANSWER_WITHIN);
+        } catch (ServerRefusedException refused) {
+            if (refused.code() != Status.Code.UNAVAILABLE && refused.code() != Status.Code.DEADLINE_EXCEEDED)
+                throw refused;
+            return PromoteMirrorResponse.newBuilder()
+                    .setWaitingFor("this cluster: " + refused.getMessage())
+                    .build();
+        }
+    }
+
+    private int report(PromoteMirrorResponse response, long missing) {
+        PrintWriter out = Invocation.out(spec);
+        out.println("Promoted " + Quantities.count(response.getTopicsCount(), "topic") + " with "
+                + Quantities.count(response.getPartitions(), "partition") + ".");
+        if (isForced)
+            out.println("Open transactions are aborted. When the source was last seen, it was "
+                    + Quantities.count(missing, "record") + " ahead.");
+        else if (response.getIsComplete())
+            out.println("Nothing is missing: all records are here, and the offsets of "
+                    + Quantities.count(response.getGroups(), "group") + ".");
+        MirrorText.printNotes(response.getNotesList(), out);
+        return 0;
+    }
+}

@@ -1,0 +1,106 @@
+package akkord.sharding.cli.mirror;
+
+import akkord.protocol.grpc.v1.DescribeMirrorRequest;
+import akkord.protocol.grpc.v1.MirrorDescription;
+import akkord.protocol.grpc.v1.VerifyMirrorRequest;
+import akkord.protocol.grpc.v1.VerifyMirrorResponse;
+import akkord.sharding.cli.CommandFailedException;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.Quantities;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.MirrorMethods;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord mirror verify}. */
+@Command(
+        name = "verify",
+        description = "Compare a mirror's topics with the source, record by record.",
+        footer = {"", "The exit code is 1 if a partition differs.", "", "Example:", "  akkord mirror verify old"})
+final class MirrorVerifyCommand implements Callable<Integer> {
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The mirror's name.")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "TOPIC",
+            description = "Only these topics (default: all, also the promoted ones).")
+    private List<String> topics = new ArrayList<>();
+
+    private long equal;
+    private long compacted;
+    private long lag;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PrintWriter out = Invocation.out(spec);
+        int partitions = 0;
+        int differing = 0;
+        try (AkkordClient client = connection.open()) {
+            for (String topic : topics.isEmpty() ? allTopics(client) : topics)
+                for (int partition = 0, count = 1; partition < count; partition++) {
+                    VerifyMirrorResponse last = verify(client, topic, partition);
+                    count = last.getPartitions();
+                    partitions++;
+                    if (last.getDifference().isEmpty()) continue;
+                    differing++;
+                    out.println(topic + "-" + partition + " differs: " + last.getDifference());
+                }
+        }
+        if (differing > 0)
+            throw new CommandFailedException(
+                    differing + " of " + Quantities.count(partitions, "partition") + " are not the source's.");
+        out.println("No difference: " + Quantities.count(equal, "record") + " in "
+                + Quantities.count(partitions, "partition") + " are the source's.");
+        if (compacted > 0)
+            out.println(
+                    "Of compacted topics, " + Quantities.count(compacted, "record") + " are left on one side only.");
+        if (lag > 0) out.println("Not copied yet: " + Quantities.count(lag, "record") + ".");
+        return 0;
+    }
+
+    private Collection<String> allTopics(AkkordClient client) throws InterruptedException {
+        MirrorDescription mirror = client.call(
+                MirrorMethods.DESCRIBE,
+                DescribeMirrorRequest.newBuilder().setName(name).build(),
+                MirrorCommand.ANSWER_WITHIN);
+        Set<String> all = new TreeSet<>(mirror.getPromotedTopicsList());
+        mirror.getPartitionsList().forEach(partition -> all.add(partition.getTopic()));
+        return all;
+    }
+
+    private VerifyMirrorResponse verify(AkkordClient client, String topic, int partition) throws InterruptedException {
+        VerifyMirrorRequest.Builder request =
+                VerifyMirrorRequest.newBuilder().setName(name).setTopic(topic).setPartition(partition);
+        while (true) {
+            VerifyMirrorResponse response =
+                    client.call(MirrorMethods.VERIFY, request.build(), MirrorCommand.ANSWER_WITHIN);
+            equal += response.getEqualRecords();
+            compacted += response.getCompactedRecords();
+            if (response.getDone()) {
+                lag += response.getLagRecords();
+                return response;
+            }
+            request.setFromOffset(response.getNextOffset()).setBelowOffset(response.getBelowOffset());
+        }
+    }
+}
