@@ -1,0 +1,401 @@
+package akkord.system;
+
+import static akkord.system.MirroredCluster.WITHIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.protocol.grpc.v1.AlterMirrorRequest;
+import akkord.protocol.grpc.v1.CreateMirrorRequest;
+import akkord.protocol.grpc.v1.DeleteMirrorRequest;
+import akkord.protocol.grpc.v1.DescribeMirrorRequest;
+import akkord.protocol.grpc.v1.ListMirrorsRequest;
+import akkord.protocol.grpc.v1.MirrorDescription;
+import akkord.protocol.grpc.v1.MirrorPartition;
+import akkord.protocol.grpc.v1.MirrorPartition.State;
+import akkord.protocol.grpc.v1.MirrorSource;
+import akkord.protocol.grpc.v1.MirrorSummary;
+import akkord.protocol.grpc.v1.PauseMirrorRequest;
+import akkord.protocol.grpc.v1.PromoteMirrorRequest;
+import akkord.protocol.grpc.v1.ResumeMirrorRequest;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.MirrorMethods;
+import akkord.sharding.client.ServerAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Mirrors between two nodes of Akkord. Each test has its own mirror, whose name begins the names of its topics and groups. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MirrorTest {
+
+    private static final String[] QUICK = {
+        "-Dakkord.mirror.topics-interval=200ms", "-Dakkord.mirror.offsets-interval=100ms",
+                "-Dakkord.mirror.schemas-interval=200ms",
+        "-Dakkord.mirror.truncation-grace=100ms", "-Dakkord.mirror.quiet-before-promotion=100ms",
+                "-Dakkord.mirror.retry-interval=100ms"
+    };
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    static Path folder;
+
+    private RunningNode sourceNode;
+    private RunningNode targetNode;
+    private MirroredCluster source;
+    private MirroredCluster target;
+    private AkkordClient client;
+
+    @BeforeAll
+    void start() {
+        sourceNode = RunningNode.of(1, folder.resolve("source"), QUICK).begin();
+        targetNode = RunningNode.of(1, folder.resolve("target"), QUICK).restart();
+        sourceNode.awaitReady();
+        source = new MirroredCluster(sourceNode.kafkaServer(), Map.of());
+        target = new MirroredCluster(targetNode.kafkaServer(), Map.of());
+        client = new AkkordClient(ServerAddress.parse(targetNode.server()), WITHIN);
+    }
+
+    @AfterEach
+    void deleteMirrors() throws InterruptedException {
+        for (MirrorSummary mirror : client.call(MirrorMethods.LIST, ListMirrorsRequest.getDefaultInstance())
+                .getMirrorsList())
+            client.call(
+                    MirrorMethods.DELETE,
+                    DeleteMirrorRequest.newBuilder()
+                            .setName(mirror.getName())
+                            .setDeleteTopics(true)
+                            .build());
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        for (AutoCloseable open : Arrays.asList(client, source, target, sourceNode, targetNode))
+            if (open != null) open.close();
+    }
+
+    private CreateMirrorRequest.Builder request(String name) {
+        return CreateMirrorRequest.newBuilder()
+                .setName(name)
+                .setTopics(name + ".*")
+                .setGroups(name + ".*")
+                .setSource(MirrorSource.newBuilder().setServers(source.servers));
+    }
+
+    /** Creates a topic of that name with the values, and its mirror, and waits for the copy. */
+    private void mirror(String name, String... values) throws Exception {
+        source.create(name, 1, 1, Map.of());
+        source.write(name, values);
+        client.call(MirrorMethods.CREATE, request(name).build());
+        target.awaitCopyOf(source, name);
+    }
+
+    private MirrorDescription describe(String name) throws InterruptedException {
+        return client.call(
+                MirrorMethods.DESCRIBE,
+                DescribeMirrorRequest.newBuilder().setName(name).build());
+    }
+
+    private MirrorPartition awaitState(String name, State state) throws InterruptedException {
+        Eventually.holds(name + " to be " + state, WITHIN, () -> describe(name).getPartitionsList().stream()
+                .anyMatch(one -> one.getState() == state));
+        return describe(name).getPartitions(0);
+    }
+
+    private void pause(String name) throws InterruptedException {
+        client.call(
+                MirrorMethods.PAUSE,
+                PauseMirrorRequest.newBuilder().setName(name).build());
+        awaitState(name, State.STATE_PAUSED);
+    }
+
+    private void resume(String name, boolean discard) throws InterruptedException {
+        client.call(
+                MirrorMethods.RESUME,
+                ResumeMirrorRequest.newBuilder()
+                        .setName(name)
+                        .setDiscard(discard)
+                        .build());
+    }
+
+    private void deleteAtSource(String topic, long below) throws Exception {
+        source.admin
+                .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(below)))
+                .all()
+                .get();
+    }
+
+    private KafkaProducer<String, String> openTransaction(String topic, String value) {
+        KafkaProducer<String, String> producer =
+                source.producer(Map.of("transactional.id", topic + value, "transaction.timeout.ms", "600000"));
+        producer.initTransactions();
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>(topic, 0, value, value));
+        producer.flush();
+        return producer;
+    }
+
+    @Test
+    void topicsPartitionsSettingsAndDeletedRecordsFollow() throws Exception {
+        mirror("follow", "a", "b", "c");
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "follow");
+
+        source.create("follow-later", 2, 1, Map.of("cleanup.policy", "compact"));
+        source.admin
+                .createPartitions(Map.of("follow", NewPartitions.increaseTo(3)))
+                .all()
+                .get();
+        source.admin
+                .incrementalAlterConfigs(Map.of(
+                        topic,
+                        List.of(new AlterConfigOp(
+                                new ConfigEntry("retention.ms", "12345678"), AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        deleteAtSource("follow", 2);
+
+        target.awaitTopic("follow-later", 2);
+        target.awaitTopic("follow", 3);
+        Eventually.holds("the setting to follow", WITHIN, () -> target.admin
+                .describeConfigs(List.of(topic))
+                .all()
+                .get()
+                .get(topic)
+                .get("retention.ms")
+                .value()
+                .equals("12345678"));
+        Eventually.holds("the deletion to follow", WITHIN, () -> target.offset("follow", OffsetSpec.earliest()) == 2);
+        assertThat(target.read("follow")).isEqualTo(source.read("follow")).hasSize(1);
+        assertThat(targetNode.run("mirror", "list").succeeded().out()).containsPattern("follow +running +\\S+ +2 +5 ");
+    }
+
+    @Test
+    void aMirroredTopicRefusesRecordsAndPartitionsWithTheReason() throws Exception {
+        mirror("closed", "a");
+
+        assertThatThrownBy(() -> target.write("closed", "b")).hasMessageContaining("read-only, because mirror closed");
+        targetNode
+                .run("b\n".getBytes(StandardCharsets.UTF_8), "produce", "closed")
+                .refused("read-only");
+        assertThatThrownBy(() -> target.admin
+                        .createPartitions(Map.of("closed", NewPartitions.increaseTo(2)))
+                        .all()
+                        .get())
+                .hasMessageContaining("from its source");
+        assertThatThrownBy(() -> client.call(
+                        MirrorMethods.DELETE,
+                        DeleteMirrorRequest.newBuilder().setName("closed").build()))
+                .hasMessageContaining("still copies topic closed");
+        assertThat(target.values("closed")).containsExactly("a");
+    }
+
+    @Test
+    void offsetsFollowWithoutEpochUpToTheCopiedEndUnlessTheGroupReadsHere() throws Exception {
+        mirror("offsets", "a", "b", "c");
+        target.commit("offsets-here", "offsets", new OffsetAndMetadata(1));
+
+        source.commit("offsets-here", "offsets", new OffsetAndMetadata(2));
+        source.commit("offsets-moving", "offsets", new OffsetAndMetadata(2, Optional.of(41), "note"));
+        source.commit("offsets-ahead", "offsets", new OffsetAndMetadata(1000));
+
+        target.awaitCommitted("offsets-moving", "offsets", 2);
+        target.awaitCommitted("offsets-ahead", "offsets", 3);
+        assertThat(target.committed("offsets-moving", "offsets"))
+                .isEqualTo(new OffsetAndMetadata(2, Optional.empty(), "note"));
+        Eventually.holds(
+                "a note",
+                WITHIN,
+                () -> describe("offsets").getNotesList().toString().contains("offsets-here keeps its own"));
+        assertThat(target.committed("offsets-here", "offsets").offset()).isOne();
+    }
+
+    @Test
+    void aPlannedPromotionWaitsForAnOpenTransaction() throws Exception {
+        mirror("planned", "a");
+        try (KafkaProducer<String, String> producer = openTransaction("planned", "b")) {
+            PromoteMirrorRequest promote =
+                    PromoteMirrorRequest.newBuilder().setName("planned").build();
+            Eventually.holds("the promotion to wait", WITHIN, () -> client.call(MirrorMethods.PROMOTE, promote)
+                    .getWaitingFor()
+                    .contains("open transactions"));
+            producer.commitTransaction();
+        }
+        source.commit("planned", "planned", new OffsetAndMetadata(2));
+
+        assertThat(targetNode.run("mirror", "promote", "planned").succeeded().out())
+                .contains("Nothing is missing", "1 group");
+
+        assertThat(target.committed("planned", "planned").offset()).isEqualTo(2);
+        target.write("planned", "c");
+        assertThat(target.values("planned")).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void afterAForcedPromotionTheWayBackStopsAtTheDifferenceAndThenReplacesOnlyThat() throws Exception {
+        mirror("forced", "a", "b");
+        try (KafkaProducer<String, String> producer = openTransaction("forced", "open")) {
+            target.awaitCopyOf(source, "forced");
+            targetNode.run("mirror", "promote", "forced", "--force").succeeded();
+            producer.commitTransaction();
+        }
+        source.write("forced", "lost");
+        target.write("forced", "new", "newer");
+        assertThat(target.values("forced")).containsExactly("a", "b", "new", "newer");
+        targetNode.run("mirror", "verify", "forced").refused("1 of 1 partition");
+
+        sourceNode
+                .run("mirror", "create", "back", "--from", target.servers, "--topics", "forced", "--existing-topics")
+                .succeeded();
+        Eventually.holds(
+                "the divergence to be reported",
+                WITHIN,
+                () -> sourceNode.timesLogged("records here from offset 3 on are not the source's") > 0);
+        assertThat(source.values("forced")).containsExactly("a", "b", "open", "lost");
+        sourceNode.run("mirror", "resume", "back", "--discard").succeeded();
+
+        source.awaitCopyOf(target, "forced");
+        assertThat(source.read("forced")).isEqualTo(target.read("forced"));
+        Eventually.holds(
+                "the cut to be reported", WITHIN, () -> sourceNode.timesLogged("cut back from offset 5 to 3") > 0);
+        sourceNode.run("mirror", "delete", "back", "--delete-topics").succeeded();
+    }
+
+    @Test
+    void aPartitionThatTheSourcesRetentionOvertakesStopsUntilItMaySkip() throws Exception {
+        mirror("overtaken", "a");
+        pause("overtaken");
+        source.write("overtaken", "b", "c", "d");
+        Eventually.holds(
+                "the lag to show",
+                WITHIN,
+                () -> describe("overtaken").getSummary().getLagRecords() == 3);
+        deleteAtSource("overtaken", 3);
+
+        resume("overtaken", false);
+        Eventually.holds(
+                "the stop to be stored",
+                WITHIN,
+                () -> targetNode.timesLogged("overtaken-0 is not mirrored any more") > 0);
+        assertThat(awaitState("overtaken", State.STATE_STOPPED).getProblem())
+                .contains("deleted the records from offset 1");
+        assertThat(target.values("overtaken")).containsExactly("a");
+
+        resume("overtaken", true);
+        target.awaitCopyOf(source, "overtaken");
+        source.write("overtaken", "e");
+        target.awaitCopyOf(source, "overtaken");
+        assertThat(target.read("overtaken")).isEqualTo(source.read("overtaken")).hasSize(2);
+    }
+
+    @Test
+    void aTopicThatTheSourceHasRecreatedStopsUntilItIsDeletedHere() throws Exception {
+        mirror("recreated", "a");
+
+        source.admin.deleteTopics(List.of("recreated")).all().get();
+        source.create("recreated", 1, 1, Map.of());
+        source.write("recreated", "x", "y");
+
+        assertThat(awaitState("recreated", State.STATE_STOPPED).getProblem()).contains("created another of its name");
+        assertThat(target.values("recreated")).containsExactly("a");
+        target.admin.deleteTopics(List.of("recreated")).all().get();
+        Eventually.holds("the new topic to be copied", WITHIN, () -> describe("recreated").getPartitionsList().stream()
+                .anyMatch(partition -> partition.getEndOffset() == 2));
+        assertThat(target.values("recreated")).containsExactly("x", "y");
+    }
+
+    @Test
+    void theRateIsLimitedUntilTheLimitIsLifted() throws Exception {
+        source.create("slow", 1, 1, Map.of());
+        source.write("slow", "a", "b", "c");
+        client.call(
+                MirrorMethods.CREATE, request("slow").setMaxBytesPerSecond(1).build());
+
+        Eventually.holds(
+                "the first batch",
+                WITHIN,
+                () -> describe("slow").getPartitions(0).getEndOffset() > 0);
+        assertThat(describe("slow").getSummary().getLagRecords()).isPositive();
+
+        client.call(
+                MirrorMethods.ALTER,
+                AlterMirrorRequest.newBuilder()
+                        .setName("slow")
+                        .setMaxBytesPerSecond(0)
+                        .build());
+        target.awaitCopyOf(source, "slow");
+    }
+
+    @Test
+    void schemasFollowWithTheirIds() throws Exception {
+        Path schema = Files.writeString(
+                folder.resolve("order.avsc"), "{\"type\":\"record\",\"name\":\"Order\",\"fields\":[]}");
+        client.call(
+                MirrorMethods.CREATE,
+                request("schemas")
+                        .setSchemaRegistry("http://" + sourceNode.server())
+                        .build());
+
+        sourceNode.run("schema", "register", "orders-value", schema.toString()).succeeded();
+
+        Eventually.holds(
+                "the schema to follow",
+                WITHIN,
+                () -> targetNode.run("schema", "get", "orders-value").out().contains("Order"));
+    }
+
+    @Test
+    void aMirrorThatCannotWorkIsRefusedWithTheCauseAndNothingChanges() throws Exception {
+        source.create("refused-new", 1, 1, Map.of());
+        source.create("refused-taken", 1, 1, Map.of());
+        target.create("refused-taken", 1, 1, Map.of());
+        MirrorSource.Builder login = MirrorSource.newBuilder()
+                .setServers(source.servers)
+                .putProperties("security.protocol", "SASL_PLAINTEXT")
+                .putProperties("sasl.mechanism", "PLAIN");
+
+        assertRefused(request("refused"), "topic refused-taken exists here already");
+        assertRefused(
+                request("refused").setSource(MirrorSource.newBuilder().setServers("127.0.0.1:" + Ports.free())),
+                "is unreachable");
+        assertRefused(
+                request("refused").setSource(MirrorSource.newBuilder().setServers(target.servers)),
+                "this very cluster");
+        assertRefused(request("refused").setSource(MirrorSource.newBuilder().setServers("nonsense")), "HOST:PORT");
+        assertRefused(request("refused").setTopics("("), "no regular expression");
+        assertRefused(
+                request("refused").setSource(login.putProperties("sasl.jaas.config", "some.Class required hunter2;")),
+                "must be like");
+        assertRefused(
+                request("refused").setSource(login.putProperties("ssl.keystore.location", "hunter2")), "does not take");
+
+        assertThat(client.call(MirrorMethods.LIST, ListMirrorsRequest.getDefaultInstance())
+                        .getMirrorsList())
+                .isEmpty();
+        assertThat(target.admin.listTopics().names().get()).doesNotContain("refused-new");
+    }
+
+    private void assertRefused(CreateMirrorRequest.Builder request, String cause) {
+        assertThatThrownBy(() -> client.call(MirrorMethods.CREATE, request.build()))
+                .hasMessageContaining(cause)
+                .hasMessageNotContaining("hunter2");
+    }
+}
