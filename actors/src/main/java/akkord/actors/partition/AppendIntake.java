@@ -20,6 +20,7 @@ import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.Append;
 import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import akkord.protocol.partition.PartitionMessage;
+import akkord.protocol.transaction.TransactionNumber;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -109,9 +110,13 @@ final class AppendIntake {
     /** Writes the marker after all queued appends. */
     void endTransaction(EndTransaction end) throws DamagedLogException {
         write();
+        if (readOnly == null) {
+            transactions.end(end, writer);
+            return;
+        }
         // A transaction that was open when a mirror took the topic over ends by the marker that the mirror copies.
-        if (readOnly != null) Replies.send(end.replyTo(), new PartitionCommand.TransactionEnded(null));
-        else transactions.end(end, writer);
+        boolean isForced = end.marker().transaction() == TransactionNumber.NONE;
+        Replies.send(end.replyTo(), new PartitionCommand.TransactionEnded(isForced ? readOnly : null));
     }
 
     private Admission firstVerdict(PendingAppend append, boolean crowded) {

@@ -71,13 +71,16 @@ final class MirrorPromoteCommand implements Callable<Integer> {
                 .build();
         long startNanos = System.nanoTime();
         long missing = 0;
+        PromoteMirrorResponse checked = null;
         String shown = "";
         try (AkkordClient client = connection.open()) {
             while (true) {
                 PromoteMirrorResponse response = attempt(client, request);
                 missing = Math.max(missing, response.getMissingRecords());
                 String waitingFor = MirrorText.printable(response.getWaitingFor());
-                if (waitingFor.isEmpty()) return report(response, missing);
+                // The attempt that has checked the source may be an earlier one than the last.
+                if (response.getIsChecked()) checked = response;
+                if (waitingFor.isEmpty()) return report(response, checked == null ? response : checked, missing);
                 if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) > waitMillis)
                     throw new CommandFailedException("The promotion is not complete: it waits for " + waitingFor + ".");
                 if (!waitingFor.equals(shown)) Invocation.err(spec).println("Waiting for " + waitingFor);
@@ -101,17 +104,17 @@ final class MirrorPromoteCommand implements Callable<Integer> {
         }
     }
 
-    private int report(PromoteMirrorResponse response, long missing) {
+    private int report(PromoteMirrorResponse response, PromoteMirrorResponse checked, long missing) {
         PrintWriter out = Invocation.out(spec);
         out.println("Promoted " + Quantities.count(response.getTopicsCount(), "topic") + " with "
                 + Quantities.count(response.getPartitions(), "partition") + ".");
         if (isForced)
             out.println("Open transactions are aborted. When the source was last seen, it was "
                     + Quantities.count(missing, "record") + " ahead.");
-        else if (response.getIsComplete())
+        else if (checked.getIsComplete())
             out.println("Nothing is missing: all records are here, and the offsets of "
-                    + Quantities.count(response.getGroups(), "group") + ".");
-        MirrorText.printNotes(response.getNotesList(), out);
+                    + Quantities.count(checked.getGroups(), "group") + ".");
+        MirrorText.printNotes(checked.getNotesList(), out);
         return 0;
     }
 }

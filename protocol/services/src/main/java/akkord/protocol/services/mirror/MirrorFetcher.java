@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -233,20 +234,25 @@ final class MirrorFetcher implements Runnable {
         isAskingMetadata = true;
         metadataAskedMillis = nowMillis;
         metadataDueMillis = nowMillis + METADATA_INTERVAL_MILLIS;
-        Set<String> topics = feeds.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        connected.metadata(topics, result -> {
+        askMetadata(connected, result -> {
             isAskingMetadata = false;
-            if (result.value() != null) {
-                metadata = result.value();
-                route();
-                return;
-            }
+            if (result.value() != null) return;
             metadataDueMillis = SteadyTime.millis() + METADATA_RETRY_MILLIS;
             if (metadata == null) feeds.values().forEach(feed -> feed.onProblem(result.problem()));
         });
     }
 
-    /** A partition whose leader at the source has changed is compared again, also if the old leader has reported no error. */
+    private void askMetadata(SourceClient connected, Consumer<SourceResult<SourceMetadata>> then) {
+        connected.metadata(feeds.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()), result -> {
+            if (result.value() != null) {
+                metadata = result.value();
+                route();
+            }
+            then.accept(result);
+        });
+    }
+
+    /** Groups the feeds by their leader at the source. */
     private void route() {
         SourceMetadata known = metadata;
         if (known == null) return;
@@ -307,6 +313,7 @@ final class MirrorFetcher implements Runnable {
             fetch(connected, known, broker, led, offsets, isWanted ? SHORT_WAIT_MILLIS : limits.waitMillis());
     }
 
+    /** Offsets are asked for by the topic's name, so they count only if later metadata still shows the same cluster and topic. */
     private void locate(SourceClient connected, SourceMetadata known, int broker, List<PartitionFeed> locating) {
         busyBrokers.add(broker);
         List<TopicPartition> partitions =
@@ -316,16 +323,32 @@ final class MirrorFetcher implements Runnable {
                 broker,
                 partitions,
                 SourceClient.Bound.START,
-                starts -> connected.offsets(known, broker, partitions, SourceClient.Bound.HIGH_WATERMARK, ends -> {
-                    busyBrokers.remove(broker);
-                    for (PartitionFeed feed : locating) {
-                        if (!isCurrent(feed, known)) continue;
-                        SourceResult<Long> start = Objects.requireNonNull(starts.get(feed.partition));
-                        SourceResult<Long> end = Objects.requireNonNull(ends.get(feed.partition));
-                        if (start.value() != null && end.value() != null) feed.onRange(start.value(), end.value());
-                        else failed(feed, start.value() == null ? start.problem() : end.problem());
-                    }
-                }));
+                starts -> connected.offsets(
+                        known,
+                        broker,
+                        partitions,
+                        SourceClient.Bound.HIGH_WATERMARK,
+                        ends -> askMetadata(connected, confirmed -> {
+                            busyBrokers.remove(broker);
+                            for (PartitionFeed feed : locating)
+                                if (isCurrent(feed, known))
+                                    located(
+                                            feed,
+                                            Objects.requireNonNull(starts.get(feed.partition)),
+                                            Objects.requireNonNull(ends.get(feed.partition)),
+                                            confirmed);
+                        })));
+    }
+
+    private void located(
+            PartitionFeed feed,
+            SourceResult<Long> start,
+            SourceResult<Long> end,
+            SourceResult<SourceMetadata> confirmed) {
+        if (start.value() == null) failed(feed, start.problem());
+        else if (end.value() == null) failed(feed, end.problem());
+        else if (confirmed.value() == null) failed(feed, confirmed.problem());
+        else feed.onRange(start.value(), end.value());
     }
 
     private void fetch(

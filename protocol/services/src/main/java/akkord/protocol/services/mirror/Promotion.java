@@ -133,9 +133,15 @@ final class Promotion {
                     ends,
                     offsets(source, sync.metadata, topics, SourceClient.Bound.HIGH_WATERMARK),
                     "the source's producers to stop");
+            if (MirrorContext.partitionsOf(chosen(Phase.MIRRORING)).size() != ends.size())
+                throw new NotYet("new topics or partitions");
             target.take(name, topics, topic -> new MirrorStep.Seal(topic.id()));
-            finish();
-            noteLateWrites(source, sync.metadata, topics, ends);
+            response.setIsChecked(true);
+            try {
+                finish();
+            } finally {
+                noteLateWrites(source, sync.metadata, topics, ends);
+            }
         }
     }
 

@@ -88,6 +88,7 @@ public final class PartitionMirror {
     private boolean isDeleting;
     private boolean isTruncating;
     private int corruptAttempts;
+    private long markerMissedAt = -1;
     private long completeMillis = -1;
 
     public PartitionMirror(MirroredLog log, Terms terms, Limits limits) {
@@ -268,16 +269,24 @@ public final class PartitionMirror {
         }
         boolean endsWithGap = fetchOffset > position && fetchOffset == sourceEnd;
         if (batches.hasRemaining() || endsWithGap) send(batches, nowMillis, effects);
-        else if (appends == 0
-                && log.highWatermark() == position
-                && position == sourceEnd
-                && rules.hasLostMarker(log.lastStableOffset(), read)) {
+        else if (hasLostMarker(read)) {
             stop(Cause.MARKER_LOST, log.lastStableOffset(), effects);
             return;
         }
         if (position >= sourceEnd) completeMillis = nowMillis;
         long start = Math.min(sourceStart, log.highWatermark());
         if (terms.deletes() && !isDeleting && start > log.startOffset()) deleteBelow(start, effects);
+    }
+
+    /** Kafka reads its two offsets one after the other, so only a second response with the same end is proof. */
+    private boolean hasLostMarker(SourceRead read) {
+        boolean seemsLost = appends == 0
+                && log.highWatermark() == position
+                && position == sourceEnd
+                && rules.hasLostMarker(log.lastStableOffset(), read);
+        boolean isConfirmed = seemsLost && markerMissedAt == position;
+        markerMissedAt = seemsLost ? position : -1;
+        return isConfirmed;
     }
 
     private void send(ByteBuffer batches, long nowMillis, List<MirrorEffect> effects) {

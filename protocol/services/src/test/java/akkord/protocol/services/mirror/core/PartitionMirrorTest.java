@@ -51,8 +51,10 @@ class PartitionMirrorTest {
 
     @Test
     void aTransactionThatIsOpenOnlyHereStopsThePartition() throws IOException {
-        assertThat(copying(1).onRead(3, new SourceRead(NONE, 0, 3, 1), 0)).isEmpty();
-        assertThat(copying(1).onRead(3, new SourceRead(NONE, 0, 3, 3), 0)).containsExactly(stop(Cause.MARKER_LOST, 1));
+        PartitionMirror mirror = copying(1);
+        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 1), 0)).isEmpty();
+        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 3), 0)).isEmpty();
+        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 3), 0)).containsExactly(stop(Cause.MARKER_LOST, 1));
     }
 
     @Test
