@@ -17,11 +17,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -113,7 +115,40 @@ class MirrorFailoverTest {
             }
             Eventually.holds("the new transaction to be readable", WITHIN, () -> target.values("payments")
                     .contains("here-0"));
+            followersDiscardWhatTheirLeaderDiscards(cluster, source, target);
         }
+    }
+
+    /** The promoted topics have a transaction that Kafka lacks. A topic that begins above offset 0 is new. */
+    private static void followersDiscardWhatTheirLeaderDiscards(
+            RunningCluster cluster, MirroredCluster source, MirroredCluster target) throws Exception {
+        source.create("trimmed", 1, 3, Map.of());
+        source.write("trimmed", "deleted", "kept");
+        source.admin
+                .deleteRecords(Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(1)))
+                .all()
+                .get();
+        try (KafkaProducer<String, String> producer = transactional(source)) {
+            transact(producer, "there", true);
+        }
+        RunningNode node = cluster.node(2);
+        node.run("mirror", "create", "again", "--from", source.servers, "--existing-topics")
+                .succeeded();
+        Eventually.holds("all partitions to diverge", WITHIN, () -> node.run("mirror", "describe", "again")
+                .out()
+                .matches("(?s).*balances +3 +[a-z, ]*stopped.*payments +3 +stopped .*"));
+
+        Eventually.holds("the mirror to be complete", WITHIN, () -> {
+            node.run("mirror", "resume", "again", "--discard");
+            return target.values("payments").containsAll(List.of("there-0", "there-1", "there-2"));
+        });
+        node.run("mirror", "promote", "again", "--wait=2m").succeeded();
+        awaitInSync(target, "payments", "balances", "trimmed");
+        cluster.node(1).kill9();
+
+        assertThat(target.read("payments")).isEqualTo(source.read("payments"));
+        assertThat(target.read("trimmed")).isEqualTo(source.read("trimmed"));
+        assertThat(latest(target.read("balances"))).isEqualTo(latest(source.read("balances")));
     }
 
     private static void awaitBrokers(MirroredCluster source) {
@@ -137,19 +172,16 @@ class MirrorFailoverTest {
         kafka.start(member);
         node.restart();
         kafka.awaitReady();
+        awaitInSync(source, "payments", "balances");
+    }
+
+    private static void awaitInSync(MirroredCluster cluster, String... topics) {
         Eventually.holds(
-                "the broker to be in sync",
+                "all replicas to be in sync at " + cluster.servers,
                 WITHIN,
-                () ->
-                        source
-                                .admin
-                                .describeTopics(List.of("payments", "balances"))
-                                .allTopicNames()
-                                .get()
-                                .values()
-                                .stream()
-                                .flatMap(topic -> topic.partitions().stream())
-                                .allMatch(partition -> partition.isr().size() == 3));
+                () -> cluster.admin.describeTopics(List.of(topics)).allTopicNames().get().values().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .allMatch(partition -> partition.isr().size() == 3));
     }
 
     private void awaitCommits(CompletableFuture<Void> load) {

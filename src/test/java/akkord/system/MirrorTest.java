@@ -20,6 +20,10 @@ import akkord.protocol.grpc.v1.ResumeMirrorRequest;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.MirrorMethods;
 import akkord.sharding.client.ServerAddress;
+import akkord.system.monitor.Browser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -40,6 +45,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -66,8 +72,14 @@ class MirrorTest {
     private AkkordClient client;
 
     @BeforeAll
-    void start() {
-        sourceNode = RunningNode.of(1, folder.resolve("source"), QUICK).begin();
+    void start() throws IOException {
+        String[] tiered = Stream.concat(
+                        Stream.of(QUICK),
+                        Stream.of(
+                                "-Dakkord.store.folder=" + Files.createDirectory(folder.resolve("store")),
+                                "-Dakkord.store.check-interval=100ms"))
+                .toArray(String[]::new);
+        sourceNode = RunningNode.of(1, folder.resolve("source"), tiered).begin();
         targetNode = RunningNode.of(1, folder.resolve("target"), QUICK).restart();
         sourceNode.awaitReady();
         source = new MirroredCluster(sourceNode.kafkaServer(), Map.of());
@@ -342,6 +354,43 @@ class MirrorTest {
                         .setMaxBytesPerSecond(0)
                         .build());
         target.awaitCopyOf(source, "slow");
+    }
+
+    @Test
+    void aTieredSourceIsCopiedFromItsFirstRemoteRecord() throws Exception {
+        source.create(
+                "tiered",
+                1,
+                1,
+                Map.of("remote.storage.enable", "true", "segment.bytes", "1048576", "local.retention.bytes", "0"));
+        try (KafkaProducer<String, String> producer = source.producer(Map.of())) {
+            for (int number = 0; number < 30; number++)
+                producer.send(new ProducerRecord<>("tiered", number + "x".repeat(100_000)));
+        }
+        Eventually.holds(
+                "records to leave the disk", WITHIN, () -> source.offset("tiered", OffsetSpec.earliestLocal()) > 0);
+
+        client.call(MirrorMethods.CREATE, request("tiered").build());
+
+        target.awaitCopyOf(source, "tiered");
+        assertThat(targetNode.run("mirror", "verify", "tiered").succeeded().out())
+                .contains("No difference: 30 records");
+    }
+
+    @Test
+    @Tag("faults")
+    void theMetricsAndTheConsoleShowAMirror() throws Exception {
+        mirror("shown", "a", "b");
+
+        Eventually.holds("the metrics", WITHIN, () -> {
+            try (InputStream scrape = URI.create("http://" + targetNode.server() + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                return new String(scrape.readAllBytes(), StandardCharsets.UTF_8)
+                        .contains("akkord_mirror_lag_records{mirror=\"shown\",topic=\"shown\"} 0");
+            }
+        });
+        Browser.runs("mirrors.test.js", targetNode, Map.of());
     }
 
     @Test

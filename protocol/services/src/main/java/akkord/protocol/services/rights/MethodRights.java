@@ -185,12 +185,12 @@ public final class MethodRights {
             row("Backups/RestoreStoredPartition").needsOnCluster(ALTER),
             // A mirror makes the nodes connect anywhere, and can copy ACLs, so it needs the right that can also grant
             // any ACL.
-            row("Mirrors/Create").needsOnCluster(ALTER),
-            row("Mirrors/Alter").needsOnCluster(ALTER),
+            row("Mirrors/Create").needsOnCluster(ALTER).shows(MirrorRights::described),
+            row("Mirrors/Alter").needsOnCluster(ALTER).shows(MirrorRights::described),
             row("Mirrors/List").needsOnCluster(DESCRIBE),
             row("Mirrors/Describe").needsOnCluster(DESCRIBE).shows(MirrorRights::described),
-            row("Mirrors/Pause").needsOnCluster(ALTER),
-            row("Mirrors/Resume").needsOnCluster(ALTER),
+            row("Mirrors/Pause").needsOnCluster(ALTER).shows(MirrorRights::described),
+            row("Mirrors/Resume").needsOnCluster(ALTER).shows(MirrorRights::described),
             row("Mirrors/Promote").needsOnCluster(ALTER),
             row("Mirrors/Verify").needsOnCluster(ALTER),
             row("Mirrors/Delete").needsOnCluster(ALTER),

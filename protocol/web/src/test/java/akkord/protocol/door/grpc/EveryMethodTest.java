@@ -175,6 +175,8 @@ class EveryMethodTest {
         for (Map.Entry<String, MethodDescriptor> method : ProtoMethods.all().entrySet()) {
             String name = method.getKey().replace("akkord.v1.", "");
             if (echoes.contains(name) || name.startsWith("Backups/")) continue;
+            // for nodes, and for those who may grant themselves any right
+            if (name.equals("Mirrors/MeasureNode") || name.equals("Mirrors/Promote")) continue;
             Set<String> names = LISTS.contains(name)
                     ? Set.of("name", "transactional_id")
                     : Set.of("topic", "topics", "group", "groups", "failure", "obstacles");

@@ -1,0 +1,14 @@
+// The node has the mirror `shown`, whose one partition has copied two records.
+import { page, press, see, step, submit, visit } from './browser.js';
+
+step('a mirror is listed, paused and resumed', async () => {
+  await visit('mirrors');
+  await page.getByRole('link', { name: 'shown' }).click();
+  await page.getByRole('row', { name: /^shown-0 Copying 2 2 0/ }).waitFor();
+  await press('Pause');
+  await submit('Pause');
+  await page.getByRole('row', { name: /^shown-0 Paused/ }).waitFor();
+  await press('Resume');
+  await submit('Resume');
+  await see('Copying');
+});
