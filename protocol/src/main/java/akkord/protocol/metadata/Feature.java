@@ -28,6 +28,7 @@ public enum Feature {
     TIERED_STORAGE(4, "tiered storage"),
     FOLLOWER_READS(4, "sending consumers to followers in their rack"),
     COPIED_BATCHES(4, "appending batches at their original offsets"),
+    MIRRORS(4, "mirrors"),
     RELAYED_READS(4, "reserving memory before records of another node arrive"),
     SCHEMA_VALIDATION(4, "topics that check records against schemas"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
