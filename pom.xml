@@ -22,6 +22,7 @@
     <module>protocol/kafka</module>
     <module>protocol/mqtt</module>
     <module>protocol/stomp</module>
+    <module>protocol/amqp</module>
     <module>protocol/web</module>
     <module>protocol/engine</module>
     <module>protocol/postgres</module>
@@ -168,6 +169,7 @@
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mqtt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-amqp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-postgres</artifactId><version>${project.version}</version></dependency>

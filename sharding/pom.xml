@@ -14,6 +14,7 @@
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mqtt</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-amqp</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-postgres</artifactId></dependency>
     <!-- only for the class path, which the SQL engine's process inherits -->

@@ -1,9 +1,11 @@
 package akkord.sharding.node;
 
+import static akkord.sharding.settings.OptionalProtocol.AMQP;
 import static akkord.sharding.settings.OptionalProtocol.MQTT;
 import static akkord.sharding.settings.OptionalProtocol.STOMP;
 
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.door.amqp.AmqpDoor;
 import akkord.protocol.door.mqtt.MqttDoor;
 import akkord.protocol.door.postgres.PostgresDoor;
 import akkord.protocol.door.stomp.StompDoor;
@@ -32,6 +34,10 @@ final class Doors {
     static List<DoorRow> table(NodeParts node) {
         return List.of(
                 new DoorRow("the gRPC port", true, services -> HttpRoutes.prepare(services.get(), node)),
+                OptionalPorts.row(
+                        node,
+                        AMQP,
+                        services -> AmqpDoor.prepare(services.get(), OptionalPorts.port(node, AMQP), Version.TEXT)),
                 OptionalPorts.row(
                         node,
                         MQTT,

@@ -8,6 +8,7 @@ import java.util.Locale;
  * #setting} must be in reference.conf, with the default {@code ""}.
  */
 public enum OptionalProtocol {
+    AMQP(5672),
     MQTT(1883),
     SQL(5432),
     STOMP(61613);
