@@ -206,6 +206,7 @@ class LayeringTest {
                                 "..services.client",
                                 "..services.fanout..",
                                 "..services.queue",
+                                "..services.exchange",
                                 "..services.access",
                                 "..services.rights",
                                 "..services.common")))

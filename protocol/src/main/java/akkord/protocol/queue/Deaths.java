@@ -27,8 +27,18 @@ public final class Deaths {
             MessageHeaders.TTL,
             MessageHeaders.EXPIRES_AT);
 
-    /** How often a message has died in one queue for one reason. @param timeMillis of the first time */
-    public record Death(String queue, String reason, long count, long timeMillis) {}
+    /** How often a message has died in one queue for one reason. The other components describe the first time.
+     *
+     * @param ttlMillis the message's own lifetime, which the dead letter has lost; -1 if it had none
+     */
+    public record Death(
+            String queue,
+            String reason,
+            long count,
+            long timeMillis,
+            String exchange,
+            List<String> routingKeys,
+            long ttlMillis) {}
 
     private Deaths() {}
 
@@ -44,7 +54,10 @@ public final class Deaths {
                         each.path("queue").asText(),
                         each.path("reason").asText(),
                         each.path("count").asLong(),
-                        each.path("time").asLong()));
+                        each.path("time").asLong(),
+                        "",
+                        List.of(),
+                        -1));
             return deaths;
         } catch (JsonProcessingException malformed) {
             return List.of();
@@ -61,9 +74,9 @@ public final class Deaths {
         Death latest = deaths.stream()
                 .filter(each -> each.queue.equals(queue) && each.reason.equals(reason.text()))
                 .findFirst()
-                .orElse(new Death(queue, reason.text(), 0, nowMillis));
+                .orElse(new Death(queue, reason.text(), 0, nowMillis, "", List.of(), -1));
         deaths.remove(latest);
-        deaths.add(0, new Death(queue, latest.reason, latest.count + 1, latest.timeMillis));
+        deaths.add(0, new Death(queue, latest.reason, latest.count + 1, latest.timeMillis, "", List.of(), -1));
         if (isAutomaticCycle(deaths, target)) return Optional.empty();
         List<RecordHeader> letter = new ArrayList<>(headers);
         letter.removeIf(header -> REPLACED.contains(header.name().toStringUtf8()));

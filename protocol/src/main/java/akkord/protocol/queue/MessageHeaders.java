@@ -32,6 +32,9 @@ public final class MessageHeaders {
     /** A dead letter's history: a JSON array of objects with {@code queue}, {@code reason}, {@code count} and {@code time}. */
     public static final String DEATHS = "akkord-deaths";
 
+    /** The exchange to which the message was published, unless that is the default exchange. The record's key is the routing key. */
+    public static final String EXCHANGE = "akkord-exchange";
+
     // The properties of AMQP, MQTT 5 and JMS, under STOMP's names. Queues do not interpret them.
     public static final String CONTENT_TYPE = "content-type";
     public static final String CONTENT_ENCODING = "content-encoding";

@@ -1,6 +1,7 @@
 package akkord.protocol.queue;
 
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a queue. Start from {@link #DURABLE} or {@link #builder}. Times are in milliseconds.
@@ -8,6 +9,7 @@ import java.util.Map;
  * @param autoDelete whether the queue is deleted when its last consumer has gone; only for a temporary queue
  * @param unusedMillis deletes the queue after this time without consumers, declarations or pulls; {@link #NONE} for never
  * @param lengthMax the most ready messages; {@link #NONE} for no limit
+ * @param bytesMax the most bytes in the bodies of ready messages; {@link #NONE} for no limit
  * @param ttlMillis how long a message may wait once it is due; {@link #NONE} for no limit
  * @param priorityMax the highest priority, at most 255; 0 for a queue that ignores priorities
  * @param deliveryLimit the most deliveries of a message; {@link #NONE} for no limit
@@ -15,6 +17,9 @@ import java.util.Map;
  * @param retryMillisMax the longest pause
  * @param singleActiveConsumer whether only the oldest consumer gets messages
  * @param deadLetterQueue the durable queue that gets rejected, expired and dropped messages; empty to discard them
+ * @param deadLetterExchange the exchange of the queue's virtual host that routes them instead; null for none, empty for the default
+ *     exchange
+ * @param deadLetterKey replaces their routing key; null to keep it
  * @param arguments stored for the doors and not interpreted
  */
 public record QueueOptions(
@@ -22,6 +27,7 @@ public record QueueOptions(
         boolean autoDelete,
         long unusedMillis,
         long lengthMax,
+        long bytesMax,
         Overflow overflow,
         long ttlMillis,
         int priorityMax,
@@ -30,6 +36,8 @@ public record QueueOptions(
         long retryMillisMax,
         boolean singleActiveConsumer,
         String deadLetterQueue,
+        @Nullable String deadLetterExchange,
+        @Nullable String deadLetterKey,
         Map<String, String> arguments) {
 
     public static final int NONE = -1;
@@ -45,11 +53,13 @@ public record QueueOptions(
         EXCLUSIVE
     }
 
-    /** What happens at {@link #lengthMax}. */
+    /** What happens at {@link #lengthMax} and {@link #bytesMax}. */
     public enum Overflow {
         /** The oldest ready message becomes a dead letter. */
         DROP_HEAD,
-        REJECT_PUBLISH
+        REJECT_PUBLISH,
+        /** Rejects the publish, and makes the message a dead letter. */
+        REJECT_PUBLISH_DLX
     }
 
     public QueueOptions {
@@ -58,6 +68,11 @@ public record QueueOptions(
 
     public static Builder builder() {
         return new Builder();
+    }
+
+    /** Whether rejected, expired and dropped messages go anywhere. */
+    public boolean hasDeadLetters() {
+        return !deadLetterQueue.isEmpty() || deadLetterExchange != null;
     }
 
     /** The pause before the next delivery of a message that has failed {@code failures} times. */
@@ -72,6 +87,7 @@ public record QueueOptions(
         private boolean autoDelete;
         private long unusedMillis = NONE;
         private long lengthMax = NONE;
+        private long bytesMax = NONE;
         private Overflow overflow = Overflow.DROP_HEAD;
         private long ttlMillis = NONE;
         private int priorityMax;
@@ -80,6 +96,8 @@ public record QueueOptions(
         private long retryMillisMax = RetryPause.DEFAULT_MILLIS_MAX;
         private boolean singleActiveConsumer;
         private String deadLetterQueue = "";
+        private @Nullable String deadLetterExchange;
+        private @Nullable String deadLetterKey;
         private Map<String, String> arguments = Map.of();
 
         private Builder() {}
@@ -101,6 +119,11 @@ public record QueueOptions(
 
         public Builder lengthMax(long value) {
             lengthMax = value;
+            return this;
+        }
+
+        public Builder bytesMax(long value) {
+            bytesMax = value;
             return this;
         }
 
@@ -144,6 +167,16 @@ public record QueueOptions(
             return this;
         }
 
+        public Builder deadLetterExchange(@Nullable String value) {
+            deadLetterExchange = value;
+            return this;
+        }
+
+        public Builder deadLetterKey(@Nullable String value) {
+            deadLetterKey = value;
+            return this;
+        }
+
         public Builder arguments(Map<String, String> value) {
             arguments = value;
             return this;
@@ -155,6 +188,7 @@ public record QueueOptions(
                     autoDelete,
                     unusedMillis,
                     lengthMax,
+                    bytesMax,
                     overflow,
                     ttlMillis,
                     priorityMax,
@@ -163,6 +197,8 @@ public record QueueOptions(
                     retryMillisMax,
                     singleActiveConsumer,
                     deadLetterQueue,
+                    deadLetterExchange,
+                    deadLetterKey,
                     arguments);
         }
     }

@@ -10,6 +10,8 @@ import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.exchange.Connection;
+import akkord.protocol.services.exchange.VirtualHost;
 import akkord.protocol.services.queue.Queues;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,14 @@ public final class Client implements CallerServices {
     /** Opens access to the work queues. The door calls this once for each connection, and closes the result when it ends. */
     public Queues queues() {
         return shared.queues(services);
+    }
+
+    /**
+     * Opens access to a virtual host's queues and exchanges, instead of {@link #queues}. The door calls this once for each connection,
+     * and closes the result when it ends. Fails as NOT_FOUND if there is no such virtual host.
+     */
+    public CompletionStage<VirtualHost> virtualHost(String name, Connection connection) {
+        return shared.virtualHosts().open(services, name, connection);
     }
 
     /**

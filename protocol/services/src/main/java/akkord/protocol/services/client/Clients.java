@@ -4,9 +4,13 @@ import akka.actor.typed.ActorSystem;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.exchange.Connection;
+import akkord.protocol.services.exchange.VirtualHost;
 import akkord.protocol.services.queue.Queues;
 import com.google.common.base.Suppliers;
 import com.typesafe.config.Config;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -15,6 +19,11 @@ import java.util.function.Supplier;
  * node's start does not wait for them. Their settings are in {@code akkord.http}, where they were first released. Any thread.
  */
 public final class Clients {
+
+    /** Opens a connection's access to a virtual host. */
+    public interface VirtualHosts {
+        CompletionStage<VirtualHost> open(CallerServices caller, String name, Connection connection);
+    }
 
     private final MemoryBudget memory;
     private final Supplier<Producers> producers;
@@ -43,6 +52,11 @@ public final class Clients {
 
     Queues queues(CallerServices services) {
         return queues.apply(services);
+    }
+
+    VirtualHosts virtualHosts() {
+        return (caller, name, connection) -> CompletableFuture.failedFuture(
+                new CallFailure(io.grpc.Status.Code.UNIMPLEMENTED, "this node has no exchanges"));
     }
 
     MemoryBudget memory() {

@@ -5,10 +5,15 @@ package akkord.protocol.services.queue;
  *
  * @param prefetch the most unsettled messages; {@link #UNLIMITED} for the node's limit; 0 for a consumer that only pulls
  * @param exclusive whether the queue refuses other consumers while this one exists
+ * @param priority a consumer gets messages only while all of a higher priority are at their prefetch
  */
-public record ConsumeOptions(int prefetch, boolean exclusive) {
+public record ConsumeOptions(int prefetch, boolean exclusive, int priority) {
 
     public static final int UNLIMITED = Integer.MAX_VALUE;
+
+    public ConsumeOptions(int prefetch, boolean exclusive) {
+        this(prefetch, exclusive, 0);
+    }
 
     public static ConsumeOptions prefetch(int prefetch) {
         return new ConsumeOptions(prefetch, false);

@@ -16,7 +16,8 @@ import java.util.concurrent.CompletionStage;
  *   <li>TOPIC_ALREADY_EXISTS: the queue has other options, or a plain topic has its name
  *   <li>INVALID_CONFIG, INVALID_TOPIC_EXCEPTION, INVALID_RECORD: a wrong option, name or header
  *   <li>NON_EMPTY_GROUP: a condition of {@link #delete} does not hold
- *   <li>GROUP_MAX_SIZE_REACHED: an exclusive consumer or queue is in the way, or the queue has too many consumers
+ *   <li>GROUP_MAX_SIZE_REACHED: an exclusive consumer is in the way, or the queue has too many consumers
+ *   <li>UNRELEASED_INSTANCE_ID: the queue is exclusive to another connection
  *   <li>POLICY_VIOLATION: the queue is full and rejects publishes
  * </ul>
  */

@@ -176,7 +176,7 @@ final class QueueHost {
         boolean isOpenToAll =
                 request.getKind() == QueueFrame.Kind.KIND_PUBLISH || request.getKind() == QueueFrame.Kind.KIND_DESCRIBE;
         if (!isOpenToAll && hosted.owner != null && !hosted.owner.equals(from))
-            throw hosted.refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, "is exclusive to another connection");
+            throw hosted.refusal(ErrorCode.UNRELEASED_INSTANCE_ID, "is exclusive to another connection");
         switch (request.getKind()) {
             case KIND_DECLARE -> response.addQueues(QueueProtos.summary(redeclare(hosted, request)));
             case KIND_DESCRIBE ->

@@ -26,6 +26,7 @@ final class QueueHeaders {
                 autoDelete,
                 frame.number("x-expires", MAX, base.unusedMillis()),
                 frame.number("x-max-length", MAX, base.lengthMax()),
+                base.bytesMax(),
                 overflow(base.overflow(), frame),
                 frame.number("x-message-ttl", MAX, base.ttlMillis()),
                 (int) frame.number("x-max-priority", 255, base.priorityMax()),
@@ -34,6 +35,8 @@ final class QueueHeaders {
                 frame.number("akkord-retry-max-ms", MAX, base.retryMillisMax()),
                 frame.flag("x-single-active-consumer", base.singleActiveConsumer()),
                 frame.headers().getOrDefault("x-dead-letter-routing-key", base.deadLetterQueue()),
+                base.deadLetterExchange(),
+                base.deadLetterKey(),
                 base.arguments());
     }
 

@@ -1,0 +1,31 @@
+package akkord.protocol.services.exchange;
+
+/** The door's side of an open {@link VirtualHost}. Called on any thread, and must not block. */
+public interface Connection {
+
+    /**
+     * For the list of connections.
+     *
+     * @param protocol such as {@code AMQP 0-9-1}
+     * @param peer the client's address and port
+     * @param name chosen by the client: {@code connection_name}, or the container id; empty for none
+     * @param product the client library and its version, if it has named them
+     * @param channels or sessions
+     */
+    record Facts(String protocol, String peer, String name, String product, int channels, int consumers) {}
+
+    Facts facts();
+
+    /**
+     * The node is short of memory or disk space, so publishes wait or fail. Called once, until {@link #unblocked}; also soon after the
+     * opening, if the node is short then.
+     *
+     * @param reason a few words for {@code connection.blocked}
+     */
+    default void blocked(String reason) {}
+
+    default void unblocked() {}
+
+    /** The virtual host was deleted. The door closes the connection, and then its {@link VirtualHost}. */
+    void forceClose(String reason);
+}

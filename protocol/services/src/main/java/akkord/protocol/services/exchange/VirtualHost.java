@@ -1,0 +1,54 @@
+package akkord.protocol.services.exchange;
+
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.Queues;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One connection's access to the queues and exchanges of a virtual host, under its client's rights and quotas. Any thread.
+ *
+ * <p>No method that returns a stage throws; {@code BrokerFailure.of} explains a failed stage. Publishes keep their order among
+ * themselves. For any other order, wait for the earlier call to complete.
+ */
+public interface VirtualHost extends AutoCloseable {
+
+    /** The virtual host that always exists. Its queues are those of STOMP, gRPC and the command line. */
+    String DEFAULT = "/";
+
+    String name();
+
+    /**
+     * The queues, under their names in this virtual host. Deleting one removes its bindings. An empty name is generated for a queue of
+     * any kind. Do not close the result.
+     */
+    Queues queues();
+
+    Exchanges exchanges();
+
+    /**
+     * Routes a message, and stores one copy in each queue and topic that it reaches. Sets the header {@code akkord-exchange}. Needs
+     * WRITE on the exchange; for the default exchange, on the queue.
+     *
+     * <p>If the exchange is missing or internal, the right is missing or the message is malformed, the stage has already failed when
+     * this method returns. The door counts the message in the memory budget until the stage completes, and bounds its incomplete calls.
+     *
+     * @param exchange empty for the default exchange
+     * @param message its key is the routing key
+     * @param moreKeys further routing keys, from the headers {@code CC} and {@code BCC}
+     * @return completes when every copy is stored and the client's quota allows more. If a queue is full or unavailable the stage fails
+     *     (a negative confirm), and other queues may have their copy
+     */
+    CompletionStage<Routed> publish(String exchange, QueueMessage message, List<String> moreKeys);
+
+    default CompletionStage<Routed> publish(String exchange, QueueMessage message) {
+        return publish(exchange, message, List.of());
+    }
+
+    /** Starts to collect publishes and settlements. Costs nothing until it is used. */
+    Transaction transaction();
+
+    /** Closes the connection's consumers, deletes its exclusive queues, and removes it from the node's list of connections. */
+    @Override
+    void close();
+}

@@ -1,0 +1,29 @@
+package akkord.protocol.exchange;
+
+import akkord.protocol.queue.field.FieldTable;
+
+/**
+ * An exchange of a virtual host.
+ *
+ * @param name at most 255 bytes of UTF-8
+ * @param durable compared at a redeclaration. Every exchange survives restarts
+ * @param autoDelete whether the exchange is deleted when its last binding is removed
+ * @param internal whether only other exchanges may publish to it
+ * @param arguments only {@value #ALTERNATE} is interpreted, and compared at a redeclaration
+ */
+public record Exchange(
+        String name, ExchangeType type, boolean durable, boolean autoDelete, boolean internal, FieldTable arguments) {
+
+    /** The name of the exchange that routes a message to the queue named by its routing key. */
+    public static final String DEFAULT = "";
+
+    /** The predeclared topic exchange, which also serves JMS topics and STOMP's {@code /topic/}. */
+    public static final String AMQ_TOPIC = "amq.topic";
+
+    /** The argument that names the exchange for messages that match no binding. */
+    public static final String ALTERNATE = "alternate-exchange";
+
+    public static Exchange durable(String name, ExchangeType type) {
+        return new Exchange(name, type, true, false, false, FieldTable.EMPTY);
+    }
+}
