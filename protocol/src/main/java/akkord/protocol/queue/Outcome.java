@@ -9,5 +9,10 @@ public enum Outcome {
     /** Not attempted: delivers the message again at once, and does not count the delivery. */
     RELEASE,
     /** Failed for good: makes the message a dead letter. */
-    REJECT
+    REJECT,
+    /**
+     * Meant for another consumer, as by a selector: the message returns as if it had not been delivered. This consumer does not get it
+     * again, unless the queue's keeper moves.
+     */
+    SKIP
 }

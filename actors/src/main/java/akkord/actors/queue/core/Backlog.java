@@ -195,11 +195,11 @@ final class Backlog {
             schedule.narrow(timer -> new Span(timer.first(), Math.min(timer.end(), end) - timer.first()));
     }
 
-    /** The next ready messages in the order of delivery. */
-    List<Span> peek(int countMax) {
+    /** The next ready messages in the order of delivery, without {@code skipped}. */
+    List<Span> peek(int countMax, OffsetSet skipped) {
         List<Span> spans = new ArrayList<>();
         int left = countMax;
-        for (OffsetSet lane : ready.values()) left -= collect(lane, left, spans);
+        for (OffsetSet lane : ready.values()) left -= collect(without(lane, skipped), left, spans);
         return spans;
     }
 

@@ -5,9 +5,12 @@ import akkord.actors.queue.core.QueueEvent.Joined;
 import akkord.actors.queue.core.QueueEvent.Left;
 import akkord.actors.queue.core.QueueEvent.Settled;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.queue.keeper.Settlement;
 import akkord.protocol.queue.keeper.Sync;
 import akkord.protocol.queue.keeper.Sync.Step;
 import java.util.ArrayList;
@@ -48,6 +51,8 @@ final class Dispatcher {
         int silentTicks;
         long latestNumber;
         long lastTurn;
+        /** The messages that the consumer has settled with {@link Outcome#SKIP}. */
+        OffsetSet skipped = new OffsetSet();
     }
 
     Dispatcher(QueueState state, QueueOutbox out, QueueLimits limits) {
@@ -82,7 +87,8 @@ final class Dispatcher {
     /** Grants ready messages, and answers the requests that got some or cannot wait. */
     void dispatch(boolean singleActiveConsumer) {
         long ready = Math.min(state.backlog().readyCount(), GRANTED_PER_DECISION_MAX);
-        if (ready > 0) grant(candidates(singleActiveConsumer), (int) ready);
+        List<Request> candidates = ready > 0 ? candidates(singleActiveConsumer) : List.of();
+        for (int left = (int) ready; left > 0 && !candidates.isEmpty(); ) left -= grant(candidates, left);
         urgent.values().forEach(this::answer);
         urgent.clear();
     }
@@ -92,6 +98,13 @@ final class Dispatcher {
         endIf(holder -> ++presence(holder).silentTicks > QueueLimits.LEASE_TICKS, policy);
         urgent.putAll(polls);
         polls.clear();
+        for (Presence presence : presences.values())
+            if (!presence.skipped.isEmpty()) presence.skipped = presence.skipped.between(state.start(), Long.MAX_VALUE);
+    }
+
+    /** For a log that has lost records, since other messages will take their offsets. */
+    void forgetSkipped() {
+        for (Presence presence : presences.values()) presence.skipped = new OffsetSet();
     }
 
     void endIf(Predicate<Holder> condition, Policy policy) {
@@ -131,6 +144,11 @@ final class Dispatcher {
         List<Span> unused = new ArrayList<>(sync.unused());
         if (sync.step() == Step.LEAVE && sync.lastGrant() < holder.grant) unused.addAll(holder.lastGranted);
         if (sync.settlements().isEmpty() && unused.isEmpty() && sync.listens() == holder.listens) return;
+        for (Settlement settlement : sync.settlements())
+            if (settlement.outcome() == Outcome.SKIP)
+                Span.forEach(settlement.offsets(), offset -> {
+                    if (holder.held.contains(offset)) presence(holder).skipped.add(offset);
+                });
         out.emit(new Settled(holder.id, sync.number(), sync.listens(), sync.settlements(), unused, policy));
     }
 
@@ -156,8 +174,11 @@ final class Dispatcher {
         return candidates;
     }
 
-    /** Deals the messages as cards are dealt, but gives each consumer its share in one piece. */
-    private void grant(List<Request> candidates, int messages) {
+    /**
+     * Deals the messages as cards are dealt, but gives each consumer its share in one piece. Removes the candidates that had a
+     * share, and returns the number of granted messages. It is below the shares if consumers have skipped the ready messages.
+     */
+    private int grant(List<Request> candidates, int messages) {
         int[] shares = new int[candidates.size()];
         int left = messages;
         for (int before = -1; left > 0 && left != before; ) {
@@ -170,12 +191,19 @@ final class Dispatcher {
                 left -= more;
             }
         }
-        for (int index = 0; index < shares.length && shares[index] > 0; index++) {
-            Request request = candidates.get(index);
-            out.emit(new Granted(request.holder.id, state.backlog().peek(shares[index])));
+        int served = 0;
+        long granted = 0;
+        for (; served < shares.length && shares[served] > 0; served++) {
+            Request request = candidates.get(served);
+            List<Span> offsets = state.backlog().peek(shares[served], request.presence.skipped);
+            if (offsets.isEmpty()) continue;
+            for (Span span : offsets) granted += span.count();
+            out.emit(new Granted(request.holder.id, offsets));
             request.presence.lastTurn = ++turns;
             if (polls.remove(request.holder.id) != null) urgent.put(request.holder.id, request);
         }
+        candidates.subList(0, served).clear();
+        return (int) granted;
     }
 
     private void answer(Request request) {

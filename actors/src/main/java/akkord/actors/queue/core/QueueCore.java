@@ -192,6 +192,7 @@ public final class QueueCore {
     /** Ends the consumers that hold lost messages, or their settlements would apply to the next messages at those offsets. */
     private void truncate(long end, long nowMillis) {
         dispatcher.endIf(holder -> holder.held.next(end) != OffsetSet.NONE, policy(nowMillis));
+        dispatcher.forgetSkipped();
         out.emit(new Truncated(end));
     }
 

@@ -102,6 +102,7 @@ final class QueueState {
             }
             case REQUEUE -> backlog.fail(offset, policy);
             case RELEASE -> backlog.release(offset, policy);
+            case SKIP -> backlog.putBack(offset, policy);
             case REJECT -> backlog.kill(offset, DeathReason.REJECTED, policy);
         }
     }

@@ -49,6 +49,23 @@ class QueueCoreTest {
     }
 
     @Test
+    void aSkippedMessageGoesOnlyToOtherConsumersEvenIfItIsNotTheirTurn() {
+        start(QueueOptions.DURABLE);
+        Worker selective = new Worker("a");
+        Worker other = new Worker("b");
+        arrive(2, 0, 0, NEVER);
+        selective.poll(1);
+        other.poll(1);
+        other.poll(1);
+        selective.send(Sync.Step.UPDATE, 1, List.of(new Settlement(Outcome.SKIP, List.of(new Span(0, 1)))));
+        selective.poll(1);
+        arrive(1, 0, 0, NEVER);
+
+        assertThat(selective.got).containsExactly(0L, 2L);
+        assertThat(other.got).containsExactly(1L, 0L);
+    }
+
+    @Test
     void aRequeuedMessageComesBeforeLaterOnesAndAfterHigherPriorities() {
         start(QueueOptions.builder().priorityMax(5).build());
         Worker worker = new Worker("a");

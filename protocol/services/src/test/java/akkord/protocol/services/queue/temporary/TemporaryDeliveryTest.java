@@ -41,6 +41,23 @@ class TemporaryDeliveryTest extends QueueCalls {
     }
 
     @Test
+    void aSkippedMessageWaitsUnmarkedForAnotherConsumer() {
+        Queues client = declared(temporary());
+        publish(client, "a", "b");
+        Inbox selective = consume(client, 1);
+        assertThat(selective.bodies()).containsExactly("a");
+        selective.settleLast(Outcome.SKIP);
+        assertThat(selective.bodies()).containsExactly("a", "b");
+        selective.settleLast(Outcome.ACK);
+
+        Inbox other = consume(client, 1);
+        publish(client, "c");
+        assertThat(other.bodies()).containsExactly("a");
+        assertThat(other.last().redelivered()).isFalse();
+        assertThat(selective.bodies()).containsExactly("a", "b", "c");
+    }
+
+    @Test
     void aClosedConnectionsMessagesReturnToTheirPlaceWithOneFailure() {
         Queues client = declared(temporary());
         publish(client, "a", "b");

@@ -156,7 +156,7 @@ final class DurableFeed implements Feed {
         AckType type =
                 switch (outcome) {
                     case ACK -> AckType.ACCEPT;
-                    case REQUEUE, RELEASE -> AckType.RELEASE;
+                    case REQUEUE, RELEASE, SKIP -> AckType.RELEASE;
                     case REJECT -> AckType.REJECT;
                 };
         for (Position position : positions) {

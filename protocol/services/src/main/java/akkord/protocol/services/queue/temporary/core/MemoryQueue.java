@@ -4,6 +4,7 @@ import static akkord.protocol.queue.QueueOptions.NONE;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.MessageTerms;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages and consumers of one temporary queue. The owner calls {@link #advance} before and after each change, and at {@link
@@ -48,6 +50,9 @@ public final class MemoryQueue<C> {
     private static final class Consumer {
         final boolean isExclusive;
         final Map<Long, StoredMessage> held = new HashMap<>();
+        /** The ids that the consumer has settled with {@link Outcome#SKIP}. */
+        OffsetSet skipped = new OffsetSet();
+
         int prefetch;
         /** False for a consumer that has only pulled. Such a consumer does not keep an auto-delete queue, nor end it. */
         boolean hasListened;
@@ -143,7 +148,7 @@ public final class MemoryQueue<C> {
 
     public Optional<QueueDelivery> pull(C key, long nowMillis) {
         usedMillis = nowMillis;
-        return waiting.readyCount() == 0 ? Optional.empty() : Optional.of(handNext(key, consumer(key)));
+        return Optional.ofNullable(handNext(key, consumer(key)));
     }
 
     public void settle(C key, List<Long> ids, Outcome outcome, long nowMillis) {
@@ -156,7 +161,10 @@ public final class MemoryQueue<C> {
         for (long id : ids) {
             StoredMessage message = consumer.held.remove(id);
             if (message != null) settle(message, outcome, nowMillis);
+            if (outcome == Outcome.SKIP) consumer.skipped.add(id);
         }
+        if (outcome == Outcome.SKIP)
+            consumer.skipped = consumer.skipped.between(waiting.firstReadyId(), Long.MAX_VALUE);
         updateAvailability(key, consumer);
     }
 
@@ -249,16 +257,22 @@ public final class MemoryQueue<C> {
     private void dispatch() {
         Optional<C> single = options.singleActiveConsumer() ? oldestListening() : Optional.empty();
         Map<C, Share> shares = new LinkedHashMap<>();
+        List<C> unserved = new ArrayList<>(0);
         while (waiting.readyCount() > 0 && !available.isEmpty()) {
             C key = single.orElseGet(() -> available.iterator().next());
             if (!available.remove(key)) break;
             Consumer consumer = consumer(key);
-            Share share = shares.computeIfAbsent(key, first -> new Share());
             QueueDelivery next = handNext(key, consumer);
+            if (next == null) {
+                unserved.add(key);
+                continue;
+            }
+            Share share = shares.computeIfAbsent(key, first -> new Share());
             share.deliveries.add(next);
             share.bytes += heapBytes(next.message());
             if (share.bytes >= deliveryBytesMax) available.remove(key);
         }
+        available.addAll(unserved);
         shares.forEach((key, share) -> {
             consumer(key).isWriting = true;
             available.remove(key);
@@ -278,10 +292,11 @@ public final class MemoryQueue<C> {
                 .findFirst();
     }
 
-    private QueueDelivery handNext(C key, Consumer consumer) {
-        StoredMessage message = waiting.takeNext();
+    /** Null if no message is ready that the consumer has not skipped. */
+    private @Nullable QueueDelivery handNext(C key, Consumer consumer) {
+        StoredMessage message = waiting.takeNext(consumer.skipped);
+        if (message == null) return null;
         QueueDelivery delivery = message.delivery();
-        message.wasDelivered = true;
         consumer.held.put(message.id, message);
         held++;
         delivered++;
@@ -292,13 +307,14 @@ public final class MemoryQueue<C> {
     private void settle(StoredMessage message, Outcome outcome, long nowMillis) {
         held--;
         usedMillis = nowMillis;
+        message.wasDelivered |= outcome != Outcome.SKIP;
         switch (outcome) {
             case ACK -> {
                 bytes -= message.bytes;
                 acknowledged++;
             }
             case REJECT -> deadLetter(message, DeathReason.REJECTED);
-            case RELEASE -> requeue(message, 0, nowMillis);
+            case RELEASE, SKIP -> requeue(message, 0, nowMillis);
             case REQUEUE -> {
                 if (message.failures < Integer.MAX_VALUE) message.failures++;
                 if (options.deliveryLimit() != NONE && message.failures >= options.deliveryLimit())

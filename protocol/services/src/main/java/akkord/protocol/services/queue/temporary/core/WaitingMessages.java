@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.temporary.core;
 
+import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.queue.MessageTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +31,9 @@ final class WaitingMessages {
     private final NavigableSet<StoredMessage> delayed = new TreeSet<>(BY_DUE_TIME);
     private final NavigableSet<StoredMessage> expiring = new TreeSet<>(BY_EXPIRY);
 
+    /** The keys of {@link #ready}, for subtracting skipped messages quickly. Null until a consumer has skipped one. */
+    private @Nullable OffsetSet readyIds;
+
     void add(StoredMessage message, long nowMillis) {
         if (message.expiresMillis != MessageTerms.NEVER) expiring.add(message);
         if (message.dueMillis > nowMillis) delayed.add(message);
@@ -45,9 +49,24 @@ final class WaitingMessages {
         }
     }
 
-    /** Removes the ready message with the highest priority, and among those the oldest. One must be ready. */
-    StoredMessage takeNext() {
-        return urgent.isEmpty() ? takeOldest() : remove(urgent.first());
+    /** Removes the ready message with the highest priority, and among those the oldest. Null if all are skipped. */
+    @Nullable
+    StoredMessage takeNext(OffsetSet skipped) {
+        for (StoredMessage message : urgent) if (!skipped.contains(message.id)) return remove(message);
+        if (skipped.isEmpty()) return ready.isEmpty() ? null : takeOldest();
+        if (readyIds == null) {
+            readyIds = new OffsetSet();
+            for (long id : ready.keySet()) readyIds.add(id);
+        }
+        OffsetSet wanted = readyIds.between(0, Long.MAX_VALUE);
+        wanted.removeAll(skipped);
+        StoredMessage oldest = ready.get(wanted.first());
+        return oldest == null ? null : remove(oldest);
+    }
+
+    /** The id of the oldest ready message; {@link Long#MAX_VALUE} if there is none. */
+    long firstReadyId() {
+        return ready.isEmpty() ? Long.MAX_VALUE : ready.firstKey();
     }
 
     /** One message must be ready. */
@@ -89,10 +108,12 @@ final class WaitingMessages {
 
     private void addReady(StoredMessage message) {
         ready.put(message.id, message);
+        if (readyIds != null) readyIds.add(message.id);
         if (message.priority > 0) urgent.add(message);
     }
 
     private StoredMessage remove(StoredMessage message) {
+        if (readyIds != null) readyIds.remove(message.id);
         if (ready.remove(message.id) == null) delayed.remove(message);
         else if (message.priority > 0) urgent.remove(message);
         if (message.expiresMillis != MessageTerms.NEVER) expiring.remove(message);
