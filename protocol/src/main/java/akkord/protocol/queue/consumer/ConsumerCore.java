@@ -123,7 +123,7 @@ public final class ConsumerCore<C> {
         if (hasEnded || (unanswered != null && unanswered.step() != Step.POLL)) return null;
         while (!granted.isEmpty() && held.size() + reading.size() + granted.size() > prefetch)
             Span.append(unused, granted.removeLast().first());
-        boolean hasNews = !waiting.isEmpty() || !unused.isEmpty() || (!granted.isEmpty() && !hasLease(nowMillis));
+        boolean hasNews = hasCallToSend() || !unused.isEmpty() || (!granted.isEmpty() && !hasLease(nowMillis));
         if (!hasNews && unanswered != null && (unanswered.room() > 0 || room() == 0)) return null;
         List<Settlement> settlements = new ArrayList<>();
         Step step = hasNews ? gather(settlements) : Step.POLL;
@@ -216,11 +216,16 @@ public final class ConsumerCore<C> {
         return (int) Math.max(0, Math.min(Sync.GRANT_MAX, room));
     }
 
+    /** A pull waits for the read in progress, or it would overtake those messages, or miss them. */
+    private boolean hasCallToSend() {
+        return !waiting.isEmpty() && (waiting.element().kind != Kind.PULL || reading.isEmpty());
+    }
+
     /** Moves waiting calls into the next request. A close goes alone, because a repeated one cannot confirm settlements. */
     private Step gather(List<Settlement> settlements) {
         int offsets = 0;
-        while (!waiting.isEmpty()) {
-            Call<C> call = waiting.peek();
+        while (hasCallToSend()) {
+            Call<C> call = waiting.element();
             offsets += call.offsets.size();
             if (!sent.isEmpty() && (call.kind == Kind.CLOSE || offsets > Sync.SETTLED_MAX)) break;
             sent.add(waiting.remove());
