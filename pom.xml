@@ -56,6 +56,7 @@
     <json.schema.version>2.0.8</json.schema.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <jline.version>3.26.3</jline.version>
+    <rabbitmq-client.version>5.35.0</rabbitmq-client.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
     <re2j.version>1.8</re2j.version>
     <guava.version>33.4.8-jre</guava.version>
@@ -120,6 +121,7 @@
       </dependency>
       <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
+      <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${rabbitmq-client.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>

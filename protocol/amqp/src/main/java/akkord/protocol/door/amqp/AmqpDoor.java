@@ -1,5 +1,6 @@
 package akkord.protocol.door.amqp;
 
+import akkord.protocol.door.amqp.v091.Amqp091;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.net.DoorListener;
 import akkord.protocol.net.DoorPort;
@@ -28,6 +29,7 @@ public final class AmqpDoor implements Door {
     /** The table of versions. */
     private static List<AmqpVersion> versions(NodeServices services, DoorPort port, String version) {
         List<AmqpVersion> versions = new ArrayList<>();
+        versions.add(new AmqpVersion(AmqpVersion::is091, new Amqp091(services, port, version)::handler));
         return versions;
     }
 

@@ -1,6 +1,7 @@
 package akkord.protocol.door.amqp.v091.frame;
 
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.CHANNEL_ERROR;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.COMMAND_INVALID;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.FRAME_ERROR;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_IMPLEMENTED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.RESOURCE_ERROR;
@@ -31,6 +32,7 @@ public final class CommandDecoder {
     private final Map<Integer, Arriving> arriving = new HashMap<>(2);
     private int frameBytesMax;
     private int channelMax;
+    private boolean acceptsContent;
     private long arrivingBytes;
     private long incompleteFrameBytes;
 
@@ -62,6 +64,11 @@ public final class CommandDecoder {
     public void tune(int frameBytesMax, int channelMax) {
         this.frameBytesMax = frameBytesMax;
         this.channelMax = channelMax;
+    }
+
+    /** Until this call {@code basic.publish} is refused, so that a client without a login reserves no memory. */
+    public void acceptContent() {
+        acceptsContent = true;
     }
 
     /** The whole size of the messages, or else of the frame, that have begun to arrive. */
@@ -124,6 +131,7 @@ public final class CommandDecoder {
         Method method = MethodDecoder.decode(id, fields);
         long heapBytes = COMMAND_BYTES + heapBytes(payload, fields);
         if (id != MethodId.BASIC_PUBLISH) return new Command(channel, id, method, null, heapBytes);
+        if (!acceptsContent) throw COMMAND_INVALID.because("the connection is not open yet");
         arriving.put(channel, new Arriving(method, heapBytes));
         arrivingBytes += heapBytes;
         return null;

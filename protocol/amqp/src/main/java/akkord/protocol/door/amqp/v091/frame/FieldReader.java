@@ -33,6 +33,11 @@ public final class FieldReader {
         this.depthMax = depthMax;
     }
 
+    /** Whether the time can be stored in milliseconds. */
+    public static boolean isTimestamp(long seconds) {
+        return seconds <= TIMESTAMP_SECONDS_MAX && seconds >= -TIMESTAMP_SECONDS_MAX;
+    }
+
     /** The number of values in the tables that were read. */
     int values() {
         return values;
@@ -130,7 +135,7 @@ public final class FieldReader {
 
     private Instant timestamp() {
         long seconds = longLong();
-        if (seconds > TIMESTAMP_SECONDS_MAX || seconds < -TIMESTAMP_SECONDS_MAX)
+        if (!isTimestamp(seconds))
             throw SYNTAX_ERROR.because("a timestamp in a table is out of range; its unit is seconds");
         return Instant.ofEpochSecond(seconds);
     }

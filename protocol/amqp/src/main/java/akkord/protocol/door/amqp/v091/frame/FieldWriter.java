@@ -1,5 +1,6 @@
 package akkord.protocol.door.amqp.v091.frame;
 
+import akkord.protocol.queue.field.Unsigned;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -94,6 +95,8 @@ public final class FieldWriter {
         if (value instanceof Short number) return octet('s').shortInt(number);
         if (value instanceof Integer number) return octet('I').longInt(number);
         if (value instanceof Long number) return octet('l').longLong(number);
+        if (value instanceof Unsigned number && number.value() >= 0)
+            return octet('l').longLong(number.value());
         if (value instanceof Float number) return octet('f').longInt(Float.floatToRawIntBits(number));
         if (value instanceof Double number) return octet('d').longLong(Double.doubleToRawLongBits(number));
         if (value instanceof BigDecimal number && fitsDecimal(number))

@@ -1,0 +1,374 @@
+package akkord.protocol.door.amqp.v091;
+
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.COMMAND_INVALID;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.CONNECTION_FORCED;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.INTERNAL_ERROR;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.RESOURCE_ERROR;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import akkord.protocol.door.amqp.v091.channel.Channels;
+import akkord.protocol.door.amqp.v091.channel.Failures;
+import akkord.protocol.door.amqp.v091.channel.Output;
+import akkord.protocol.door.amqp.v091.channel.PublishWindow;
+import akkord.protocol.door.amqp.v091.channel.Session;
+import akkord.protocol.door.amqp.v091.frame.AmqpException;
+import akkord.protocol.door.amqp.v091.frame.Command;
+import akkord.protocol.door.amqp.v091.frame.CommandDecoder;
+import akkord.protocol.door.amqp.v091.frame.Method;
+import akkord.protocol.door.amqp.v091.frame.MethodId;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
+import akkord.protocol.net.DoorConnection;
+import akkord.protocol.services.exchange.Connection;
+import akkord.protocol.services.exchange.VirtualHost;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection of AMQP 0-9-1. It decodes commands only while its channels have room for them, and does not read the socket
+ * meanwhile. However the connection ends, the commands that were decoded are carried out first, and its unacknowledged messages are
+ * requeued before the last frame. Event loop only, except for the methods of {@link Connection}.
+ */
+final class AmqpConnection extends ChannelInboundHandlerAdapter implements Connection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AmqpConnection.class);
+
+    /** The memory budget has no callback for a caller that reserves nothing. */
+    private static final long MEMORY_POLL_MILLIS = 10;
+
+    /** The count in the memory budget moves in steps, so that a message seldom takes the budget's lock. */
+    private static final long MEMORY_STEP_BYTES = 4 << 10;
+
+    private final DoorConnection connection;
+    private final Channel socket;
+    private final AmqpSettings settings;
+    private final CommandDecoder decoder;
+    private final Output output;
+    private final Handshake handshake;
+    private final Heartbeats heartbeats;
+    private final PublishWindow window;
+    private final MemoryAccount memory;
+    private final String peer;
+    private ByteBuf input = Unpooled.EMPTY_BUFFER;
+    private int unreadHeaderBytes = Long.BYTES;
+    private long countedBytes;
+    private @Nullable VirtualHost host;
+    private @Nullable Channels channels;
+    /** Writes the connection's last frame. Set once the connection is ending. */
+    private @Nullable Runnable farewell;
+
+    private @Nullable String blockedReason;
+    private boolean hasAnnouncedBlock;
+    private boolean awaitsHandshake;
+    private boolean awaitsDeliveryTurn;
+    private boolean isRunScheduled;
+    private boolean isPollScheduled;
+    private boolean hasEnded;
+    private volatile int channelCount;
+    private volatile int consumerCount;
+
+    AmqpConnection(
+            DoorConnection connection, AmqpSettings settings, MemoryBudget budget, Function<Output, Handshake> start) {
+        this.connection = connection;
+        this.settings = settings;
+        socket = connection.channel();
+        decoder = new CommandDecoder(settings.frames());
+        output = new Output(socket, this::runSoon);
+        handshake = start.apply(output);
+        heartbeats = new Heartbeats(connection, output);
+        window = new PublishWindow(budget, settings.inFlightBytesMax());
+        memory = budget.open(Pool.DOOR_CONNECTIONS);
+        peer = connection.address().getHostAddress() + ":" + ((InetSocketAddress) socket.remoteAddress()).getPort();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        connection.onStop(() -> forceClose("the node is stopping; connect to another node"));
+        handshake.start();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        heartbeats.heard();
+        int headerBytes = Math.min(unreadHeaderBytes, bytes.readableBytes());
+        unreadHeaderBytes -= headerBytes;
+        if (farewell != null) bytes.release();
+        else input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(socket.alloc(), input, bytes.skipBytes(headerBytes));
+        run();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (socket.isWritable()) runSoon();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        runSoon();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable fault) {
+        fail(Failures.of(fault), MethodId.NONE);
+    }
+
+    @Override
+    public Facts facts() {
+        ClientProperties client = handshake.properties();
+        return new Facts("AMQP 0-9-1", peer, client.name(), client.product(), channelCount, consumerCount);
+    }
+
+    @Override
+    public void blocked(String reason) {
+        connection.executor().execute(() -> setBlocked(reason));
+    }
+
+    @Override
+    public void unblocked() {
+        connection.executor().execute(() -> setBlocked(null));
+    }
+
+    @Override
+    public void forceClose(String reason) {
+        connection.executor().execute(() -> fail(CONNECTION_FORCED.because(reason), MethodId.NONE));
+    }
+
+    private void setBlocked(@Nullable String reason) {
+        blockedReason = reason;
+        window.setBlocked(reason != null);
+        run();
+    }
+
+    private void fail(AmqpException error, MethodId cause) {
+        if (farewell != null) return;
+        LOG.debug("closing the AMQP connection of {}: {}", peer, error.getMessage());
+        endWith(() -> {
+            if (handshake.mayReport(error)) output.close(0, error, cause);
+        });
+    }
+
+    private void endWith(Runnable lastFrame) {
+        if (farewell == null) farewell = lastFrame;
+        runSoon();
+    }
+
+    private void runSoon() {
+        if (isRunScheduled) return;
+        isRunScheduled = true;
+        connection.executor().execute(() -> {
+            isRunScheduled = false;
+            run();
+        });
+    }
+
+    /** Does all work that is possible now. */
+    private void run() {
+        if (hasEnded) return;
+        try {
+            boolean needsInput = work();
+            if (farewell == null && !socket.isActive() && (needsInput || blockedReason != null)) farewell = () -> {};
+            if (farewell != null && isFinished()) end(farewell);
+            else pause(needsInput);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            LOG.error("the AMQP connection of {} has failed", peer, fault);
+            end(() -> output.close(0, INTERNAL_ERROR.because("the node has failed; see its log"), MethodId.NONE));
+        }
+    }
+
+    /** True if everything that has arrived is decoded. */
+    private boolean work() {
+        boolean needsInput = false;
+        while (true) {
+            if (channels != null) channels.advance();
+            if (needsInput || !wantsCommands()) break;
+            while (!needsInput && wantsCommands()) needsInput = !decodeNext();
+        }
+        deliverIfPossible();
+        return needsInput;
+    }
+
+    private boolean wantsCommands() {
+        return farewell == null
+                && !awaitsHandshake
+                && !output.isCongested()
+                && (channels == null || channels.wantsCommands());
+    }
+
+    /** False if the next command is incomplete. */
+    private boolean decodeNext() {
+        Command command = null;
+        try {
+            command = decoder.next(input);
+            if (command == null) return false;
+            dispatch(command);
+        } catch (RuntimeException refused) {
+            fail(Failures.of(refused), command == null ? MethodId.NONE : command.id());
+        }
+        return true;
+    }
+
+    private void dispatch(Command command) {
+        if (command.channel() == 0 && command.id() == MethodId.CONNECTION_CLOSE)
+            endWith(() -> output.method(0, MethodId.CONNECTION_CLOSE_OK, Output.NO_FIELDS));
+        else if (channels == null) shakeHands(command);
+        else if (command.channel() != 0) channels.accept(command);
+        else throw COMMAND_INVALID.because(command.id() + " is not allowed on channel 0 of an open connection");
+    }
+
+    private void shakeHands(Command command) {
+        handshake.requireExpected(command);
+        if (command.method() instanceof Method.StartOk start) await(command.id(), handshake.logIn(start));
+        else if (command.method() instanceof Method.TuneOk wanted) tune(handshake.tune(wanted));
+        else if (command.method() instanceof Method.Open open)
+            await(command.id(), handshake.open(open, this).thenAcceptAsync(this::opened, connection.executor()));
+    }
+
+    private void await(MethodId id, CompletionStage<?> step) {
+        awaitsHandshake = true;
+        step.whenCompleteAsync(
+                (done, failure) -> {
+                    awaitsHandshake = false;
+                    if (failure != null) fail(Failures.of(failure), id);
+                    run();
+                },
+                connection.executor());
+    }
+
+    private void tune(Handshake.Tuning tuning) {
+        decoder.tune(tuning.frameBytesMax(), tuning.channelMax());
+        output.tune(tuning.frameBytesMax());
+        heartbeats.start(tuning.heartbeatSeconds());
+    }
+
+    private void opened(VirtualHost opened) {
+        host = opened;
+        Session session = new Session(
+                opened,
+                output,
+                window,
+                connection.executor(),
+                handshake.user(),
+                handshake.properties().wantsCancel(),
+                settings.frames().bodyBytesMax(),
+                settings.consumersMax());
+        channels = new Channels(session, this::runSoon, this::fail);
+        decoder.acceptContent();
+        connection.loggedIn();
+        output.method(0, MethodId.CONNECTION_OPEN_OK, fields -> fields.shortString(""));
+    }
+
+    private void deliverIfPossible() {
+        Channels open = channels;
+        if (open == null || farewell != null || awaitsDeliveryTurn || !open.hasDeliveries() || !output.isWritable())
+            return;
+        awaitsDeliveryTurn = true;
+        connection.deliverWithinBudget(() -> {
+            awaitsDeliveryTurn = false;
+            if (farewell != null) return;
+            try {
+                open.deliver();
+                output.flush();
+            } catch (RuntimeException | OutOfMemoryError fault) {
+                fail(Failures.of(fault), MethodId.BASIC_DELIVER);
+            }
+            runSoon();
+        });
+    }
+
+    /** Publishes that wait for a blocked node are dropped, since that may take any time. */
+    private boolean isFinished() {
+        if (awaitsHandshake) return false;
+        if (channels == null) return true;
+        if (blockedReason != null) channels.abandonWaiting();
+        return channels.finish();
+    }
+
+    /** Sends the output, and arranges for the next run. */
+    private void pause(boolean needsInput) {
+        announceBlock();
+        output.flush();
+        window.count();
+        if (input.isReadable()) compactInput();
+        else releaseInput();
+        // While the connection waits, the reservation of its last large message stays.
+        if (needsInput) connection.expectFrame(decoder.expectedBytes());
+        connection.setPaused(this, !needsInput);
+        count(input.capacity() + (channels == null ? 0 : channels.heapBytes()));
+        if (channels == null) return;
+        channelCount = channels.size();
+        consumerCount = channels.consumers();
+        if (channels.waitsToPublish() && blockedReason == null && window.isEmpty()) pollMemory();
+    }
+
+    /** As in RabbitMQ, only a connection that publishes is told. */
+    private void announceBlock() {
+        String reason = blockedReason;
+        if (channels == null || !handshake.properties().wantsBlocked()) return;
+        if (reason != null && !hasAnnouncedBlock && channels.waitsToPublish()) {
+            hasAnnouncedBlock = true;
+            output.method(0, MethodId.CONNECTION_BLOCKED, fields -> fields.shortString(reason));
+        } else if (reason == null && hasAnnouncedBlock) {
+            hasAnnouncedBlock = false;
+            output.method(0, MethodId.CONNECTION_UNBLOCKED, Output.NO_FIELDS);
+        }
+    }
+
+    private void pollMemory() {
+        if (isPollScheduled) return;
+        isPollScheduled = true;
+        socket.eventLoop()
+                .schedule(
+                        () -> {
+                            isPollScheduled = false;
+                            run();
+                        },
+                        MEMORY_POLL_MILLIS,
+                        MILLISECONDS);
+    }
+
+    private void count(long heldBytes) {
+        long wanted = heldBytes / MEMORY_STEP_BYTES * MEMORY_STEP_BYTES;
+        if (wanted <= countedBytes) memory.release(countedBytes - wanted);
+        else if (!memory.tryReserve(wanted - countedBytes)) {
+            fail(RESOURCE_ERROR.because(MemoryAccount.EXHAUSTED), MethodId.NONE);
+            if (channels != null) channels.abandonWaiting();
+            releaseInput();
+            return;
+        }
+        countedBytes = wanted;
+    }
+
+    /** A TLS handler may share the buffer. */
+    private void compactInput() {
+        if (input.refCnt() == 1) input.discardSomeReadBytes();
+    }
+
+    private void releaseInput() {
+        input.release();
+        input = Unpooled.EMPTY_BUFFER;
+    }
+
+    private void end(Runnable lastFrame) {
+        hasEnded = true;
+        farewell = lastFrame;
+        if (host != null) host.close();
+        releaseInput();
+        window.close();
+        memory.close();
+        lastFrame.run();
+        output.flush();
+        connection.close();
+    }
+}

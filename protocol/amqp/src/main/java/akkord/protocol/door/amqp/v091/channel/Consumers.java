@@ -1,0 +1,338 @@
+package akkord.protocol.door.amqp.v091.channel;
+
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_ALLOWED;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_IMPLEMENTED;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.PRECONDITION_FAILED;
+
+import akkord.protocol.door.amqp.v091.core.ChannelState;
+import akkord.protocol.door.amqp.v091.core.Deliveries;
+import akkord.protocol.door.amqp.v091.frame.FieldWriter;
+import akkord.protocol.door.amqp.v091.frame.Method;
+import akkord.protocol.door.amqp.v091.frame.MethodId;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.field.QueueArguments;
+import akkord.protocol.services.exchange.Transaction;
+import akkord.protocol.services.queue.ConsumeOptions;
+import akkord.protocol.services.queue.QueueDelivery;
+import com.google.common.primitives.Ints;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The consumers of a channel, its {@code basic.get}, and the settlement of their messages. Event loop only. */
+final class Consumers implements QueueConsumer.Owner {
+
+    /** The pseudo-queue of RabbitMQ's direct reply-to. Here an exclusive queue with a generated name stands behind it. */
+    static final String DIRECT_REPLY_TO = "amq.rabbitmq.reply-to";
+
+    private static final long CONSUMER_BYTES = 2 << 10;
+    private static final long DELIVERY_BYTES = 112;
+
+    private final ChannelContext channel;
+    private final Session session;
+    private final Deliveries<QueueConsumer> deliveries = new Deliveries<>();
+
+    /** Every subscription that is not closed, including cancelled ones that hold messages. */
+    private final Set<QueueConsumer> subscribed = new HashSet<>(2);
+
+    private final Map<String, QueueConsumer> byTag = new HashMap<>(2);
+    private final Map<String, QueueConsumer> pullersByQueue = new HashMap<>(2);
+
+    /** The consumers that may have messages to write, in the order of their turns. */
+    private final Set<QueueConsumer> ready = new LinkedHashSet<>(2);
+
+    private final Set<QueueConsumer> settling = new LinkedHashSet<>(2);
+    private @Nullable QueueConsumer replies;
+    /** The number of requeues and closes under way, which later methods must see. */
+    private int returning;
+
+    Consumers(ChannelContext channel) {
+        this.channel = channel;
+        session = channel.session();
+    }
+
+    /** Unlike in RabbitMQ, a limit for each consumer also applies to the running ones. Celery relies on that. */
+    CompletionStage<?> qos(Method.Qos request) {
+        if (request.prefetchSize() != 0) throw NOT_IMPLEMENTED.because("a prefetch size other than 0 is not supported");
+        if (request.global()) deliveries.limitChannel(request.prefetchCount());
+        else deliveries.limitEachConsumer(request.prefetchCount());
+        return channel.replyAfter(
+                all(
+                        byTag.values(),
+                        consumer -> consumer.quietly(consumer.subscription().prefetch(prefetch(consumer.noAck)))),
+                MethodId.BASIC_QOS_OK,
+                false);
+    }
+
+    private int prefetch(boolean noAck) {
+        return noAck || deliveries.prefetchOfConsumer() == 0
+                ? ConsumeOptions.UNLIMITED
+                : deliveries.prefetchOfConsumer();
+    }
+
+    CompletionStage<?> consume(Method.Consume request) {
+        String tag = request.consumerTag().isEmpty() ? newTag() : request.consumerTag();
+        if (byTag.containsKey(tag)) throw NOT_ALLOWED.because("the channel has a consumer '" + tag + "' already");
+        ConsumeOptions options = new ConsumeOptions(prefetch(request.noAck()), request.exclusive(), priority(request));
+        String queue = channel.state().queue(request.queue());
+        if (!queue.equals(DIRECT_REPLY_TO)) return subscribe(queue, tag, request, options);
+        if (!request.noAck()) throw PRECONDITION_FAILED.because("a consumer of " + queue + " needs no-ack");
+        if (replies != null) throw PRECONDITION_FAILED.because("the channel has a consumer of " + queue + " already");
+        return channel.queues()
+                .declare("", QueueArguments.options(false, true, true, Map.of()))
+                .thenComposeAsync(created -> subscribe(created.name(), tag, request, options), session.eventLoop());
+    }
+
+    private CompletionStage<?> subscribe(String queue, String tag, Method.Consume request, ConsumeOptions options) {
+        QueueConsumer consumer = newConsumer(queue, tag, request.noAck());
+        return channel.then(channel.queues().consume(queue, options, consumer), subscription -> {
+            subscribed.add(consumer);
+            byTag.put(tag, consumer);
+            if (request.queue().equals(DIRECT_REPLY_TO)) replies = consumer;
+            if (!request.noWait()) channel.send(MethodId.BASIC_CONSUME_OK, fields -> fields.shortString(tag));
+            consumer.start(subscription);
+        });
+    }
+
+    private QueueConsumer newConsumer(String queue, String tag, boolean noAck) {
+        if (subscribed.size() >= session.consumersMax())
+            throw NOT_ALLOWED.because(
+                    "a channel has at most " + session.consumersMax() + " consumers (akkord.amqp.consumers-max)");
+        return new QueueConsumer(queue, tag, noAck, session.eventLoop(), this);
+    }
+
+    private static int priority(Method.Consume request) {
+        Object value = request.arguments().getOrDefault("x-priority", 0);
+        if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte)
+            return Ints.saturatedCast(((Number) value).longValue());
+        throw PRECONDITION_FAILED.because("invalid arg 'x-priority': it must be a whole number");
+    }
+
+    private static String newTag() {
+        return "amq.ctag-"
+                + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    }
+
+    /** The queue that stands behind {@link #DIRECT_REPLY_TO}. */
+    @Nullable
+    String replyQueue() {
+        return replies == null ? null : replies.queue;
+    }
+
+    CompletionStage<?> cancel(Method.Cancel request) {
+        QueueConsumer consumer = byTag.get(request.consumerTag());
+        CompletionStage<?> stopping = consumer == null ? ChannelContext.DONE : stop(consumer);
+        return channel.then(stopping, stopped -> {
+            if (request.noWait()) return;
+            channel.send(MethodId.BASIC_CANCEL_OK, fields -> fields.shortString(request.consumerTag()));
+        });
+    }
+
+    private CompletionStage<?> stop(QueueConsumer consumer) {
+        byTag.remove(consumer.tag, consumer);
+        if (consumer.equals(replies)) replies = null;
+        CompletionStage<?> stopped = consumer.cancel();
+        return consumer.isFinished() ? close(consumer) : stopped;
+    }
+
+    private CompletionStage<?> close(QueueConsumer consumer) {
+        pullersByQueue.remove(consumer.queue, consumer);
+        return subscribed.remove(consumer) ? consumer.close() : ChannelContext.DONE;
+    }
+
+    @Override
+    public void onMessages(QueueConsumer consumer) {
+        ready.add(consumer);
+        channel.wake().run();
+    }
+
+    /** Only a deleted queue is reported as a cancellation. Clients do not consume again after one, but they do after a close. */
+    @Override
+    public void onEnded(QueueConsumer consumer, Throwable reason) {
+        if (!subscribed.contains(consumer)) return;
+        if (!Failures.isMissing(reason)) {
+            channel.fail().accept(Failures.of(reason), MethodId.NONE);
+            return;
+        }
+        pullersByQueue.remove(consumer.queue, consumer);
+        if (!consumer.equals(byTag.get(consumer.tag))) return;
+        stop(consumer);
+        if (session.notifiesCancel() && channel.state().isOpen())
+            channel.send(MethodId.BASIC_CANCEL, fields -> fields.shortString(consumer.tag)
+                    .bit(true));
+        channel.wake().run();
+    }
+
+    boolean canDeliver() {
+        return !ready.isEmpty() && deliveries.hasRoom();
+    }
+
+    /** Writes one message of the consumer whose turn it is, if it has one. */
+    void deliverNext() {
+        QueueConsumer consumer = ready.iterator().next();
+        QueueDelivery message = consumer.poll();
+        if (message == null || ready.size() > 1) ready.remove(consumer);
+        if (message == null) return;
+        ready.add(consumer);
+        Messages.Outgoing outgoing = Messages.outgoing(consumer.queue, message);
+        long tag = tag(consumer, message, consumer.noAck);
+        session.output()
+                .write(
+                        channel.number(),
+                        MethodId.BASIC_DELIVER,
+                        fields -> envelope(fields.shortString(consumer.tag), tag, message, outgoing),
+                        outgoing.content());
+    }
+
+    private long tag(QueueConsumer consumer, QueueDelivery message, boolean noAck) {
+        if (!noAck) return deliveries.add(consumer, message.id(), consumer.tag.isEmpty());
+        consumer.settle(message.id(), Outcome.ACK);
+        settling.add(consumer);
+        return deliveries.nextTag();
+    }
+
+    private static FieldWriter envelope(
+            FieldWriter fields, long tag, QueueDelivery message, Messages.Outgoing outgoing) {
+        return fields.longLong(tag)
+                .bit(message.redelivered())
+                .shortString(outgoing.exchange())
+                .shortString(outgoing.routingKey());
+    }
+
+    CompletionStage<?> get(Method.Get request) {
+        String queue = channel.state().queue(request.queue());
+        QueueConsumer known = pullersByQueue.get(queue);
+        if (known != null) return pull(known, request.noAck());
+        QueueConsumer puller = newConsumer(queue, "", false);
+        return channel.queues()
+                .consume(queue, ConsumeOptions.prefetch(0), puller)
+                .thenComposeAsync(
+                        subscription -> {
+                            subscribed.add(puller);
+                            pullersByQueue.put(queue, puller);
+                            puller.start(subscription);
+                            return pull(puller, request.noAck());
+                        },
+                        session.eventLoop());
+    }
+
+    private CompletionStage<?> pull(QueueConsumer puller, boolean noAck) {
+        return puller.subscription().pull().thenCompose(pulled -> {
+            if (pulled.isEmpty()) return channel.then(ChannelContext.DONE, now -> gotNothing(puller));
+            return channel.then(
+                    channel.queues().describe(puller.queue),
+                    queue -> got(puller, pulled.get(), noAck, queue.counts().ready()));
+        });
+    }
+
+    private void gotNothing(QueueConsumer puller) {
+        settling.add(puller);
+        channel.send(MethodId.BASIC_GET_EMPTY, fields -> fields.shortString(""));
+    }
+
+    private void got(QueueConsumer puller, QueueDelivery message, boolean noAck, long remaining) {
+        puller.pulled();
+        Messages.Outgoing outgoing = Messages.outgoing(puller.queue, message);
+        long tag = tag(puller, message, noAck);
+        session.output()
+                .write(
+                        channel.number(),
+                        MethodId.BASIC_GET_OK,
+                        fields -> envelope(fields, tag, message, outgoing).count(remaining),
+                        outgoing.content());
+    }
+
+    void settle(MethodId id, Method.Settle request) {
+        Outcome outcome = id == MethodId.BASIC_ACK ? Outcome.ACK : request.requeue() ? Outcome.REQUEUE : Outcome.REJECT;
+        if (channel.state().mode() == ChannelState.Mode.TRANSACTION)
+            deliveries.settleAtCommit(request.deliveryTag(), request.multiple(), outcome);
+        else gather(deliveries.settle(request.deliveryTag(), request.multiple(), outcome));
+    }
+
+    CompletionStage<?> recover(Method.Recover request) {
+        if (!request.requeue()) throw NOT_IMPLEMENTED.because("basic.recover needs requeue=true");
+        gather(deliveries.settle(0, true, Outcome.REQUEUE));
+        return ChannelContext.DONE;
+    }
+
+    private void gather(List<Deliveries.Settlement<QueueConsumer>> settlements) {
+        for (Deliveries.Settlement<QueueConsumer> settlement : settlements) {
+            QueueConsumer consumer = settlement.delivery().consumer();
+            consumer.settle(settlement.delivery().messageId(), settlement.outcome());
+            settling.add(consumer);
+        }
+    }
+
+    /** Adds the uncommitted settlements to the transaction, and runs its commit. */
+    CompletionStage<?> commit(Transaction transaction, Supplier<CompletionStage<?>> commit) {
+        Set<QueueConsumer> involved = new HashSet<>();
+        List<Deliveries.Settlement<QueueConsumer>> settlements = deliveries.commit();
+        for (Deliveries.Settlement<QueueConsumer> settlement : settlements) {
+            QueueConsumer consumer = settlement.delivery().consumer();
+            consumer.settleIn(transaction, settlement.delivery().messageId(), settlement.outcome());
+            involved.add(consumer);
+        }
+        return commit.get().thenRun(() -> settling.addAll(involved));
+    }
+
+    void rollback() {
+        deliveries.rollback();
+    }
+
+    /** Passes the gathered settlements to the queues, and closes the subscriptions that have no more use. */
+    void sendSettlements() {
+        for (QueueConsumer consumer : settling) {
+            CompletionStage<?> returned = consumer.sendSettlements();
+            awaitReturn(consumer.isFinished() ? close(consumer) : returned);
+        }
+        settling.clear();
+    }
+
+    private void awaitReturn(CompletionStage<?> stage) {
+        if (stage.toCompletableFuture().isDone()) return;
+        returning++;
+        channel.then(stage, done -> {
+            returning--;
+            channel.wake().run();
+        });
+    }
+
+    boolean isIdle() {
+        return returning == 0;
+    }
+
+    /** Completes when the unacknowledged messages are back in their queues. Never fails. */
+    CompletionStage<?> closeAll() {
+        CompletionStage<?> closed = all(List.copyOf(subscribed), this::close);
+        byTag.clear();
+        ready.clear();
+        settling.clear();
+        return closed;
+    }
+
+    private static CompletionStage<?> all(
+            Collection<QueueConsumer> consumers, Function<QueueConsumer, CompletionStage<?>> call) {
+        return CompletableFuture.allOf(consumers.stream()
+                .map(consumer -> call.apply(consumer).toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    int count() {
+        return byTag.size();
+    }
+
+    long heapBytes() {
+        return CONSUMER_BYTES * subscribed.size() + DELIVERY_BYTES * deliveries.size();
+    }
+}

@@ -1,0 +1,180 @@
+package akkord.protocol.door.amqp.v091.channel;
+
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_IMPLEMENTED;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.PRECONDITION_FAILED;
+
+import akkord.protocol.door.amqp.v091.core.ChannelState;
+import akkord.protocol.door.amqp.v091.core.Confirms;
+import akkord.protocol.door.amqp.v091.frame.AmqpException;
+import akkord.protocol.door.amqp.v091.frame.Command;
+import akkord.protocol.door.amqp.v091.frame.Content;
+import akkord.protocol.door.amqp.v091.frame.Method;
+import akkord.protocol.door.amqp.v091.frame.MethodId;
+import akkord.protocol.door.amqp.v091.frame.Properties;
+import akkord.protocol.door.amqp.v091.frame.ReplyCode;
+import akkord.protocol.services.client.BrokerFailure;
+import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.exchange.Transaction;
+import akkord.protocol.services.queue.QueueMessage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The publishes of a channel: those in flight, their returns and confirms, and those of its transaction. Event loop only. */
+final class Publishes {
+
+    /** @param mandatory the command, if the message must be returned when it is unroutable */
+    private record InFlight(
+            CompletableFuture<Routed> result,
+            long heapBytes,
+            @Nullable Command mandatory) {}
+
+    private final ChannelContext channel;
+    private final Session session;
+    private final Deque<InFlight> inFlight = new ArrayDeque<>(0);
+    private final Confirms confirms = new Confirms();
+
+    /** One element for each message of the transaction: its command if it is mandatory. */
+    private List<@Nullable Command> uncommitted = new ArrayList<>(0);
+
+    private long uncommittedBytes;
+    private @Nullable Transaction transaction;
+    private boolean awaitsFirst;
+    /** A later confirm could cover the refused message, so none is sent. */
+    private boolean hasRefused;
+
+    Publishes(ChannelContext channel) {
+        this.channel = channel;
+        session = channel.session();
+    }
+
+    /** @param replyQueue of the channel's direct reply-to consumer, if it has one */
+    void publish(Command command, @Nullable String replyQueue) {
+        Method.Publish request = (Method.Publish) command.method();
+        Content content = checked(request, command.content());
+        QueueMessage message =
+                Messages.stored(request.routingKey(), content, replyTo(content.properties(), replyQueue));
+        List<String> moreKeys = Messages.moreKeys(content.properties());
+        Command mandatory = request.mandatory() ? command : null;
+        if (channel.state().mode() == ChannelState.Mode.TRANSACTION) {
+            transaction().publish(request.exchange(), message, moreKeys);
+            uncommitted.add(mandatory);
+            uncommittedBytes += Long.BYTES + (mandatory == null ? 0 : command.heapBytes());
+            return;
+        }
+        CompletableFuture<Routed> result =
+                session.host().publish(request.exchange(), message, moreKeys).toCompletableFuture();
+        Throwable failure = Failures.causeOf(result);
+        if (failure != null) throwIfReportable(BrokerFailure.of(failure));
+        inFlight.add(new InFlight(result, command.heapBytes(), mandatory));
+        session.window().started(command.heapBytes());
+    }
+
+    private Content checked(Method.Publish request, @Nullable Content content) {
+        if (request.immediate()) throw NOT_IMPLEMENTED.because("immediate=true is not supported; use a TTL of 0");
+        if (content == null)
+            throw PRECONDITION_FAILED.because(
+                    "the message is larger than " + session.bodyBytesMax() + " bytes (akkord.amqp.body-size-max)");
+        String userId = content.properties().userId();
+        if (userId != null && !userId.equals(session.user()))
+            throw PRECONDITION_FAILED.because(
+                    "the property user_id is '" + userId + "', but the connection's user is '" + session.user() + "'");
+        return content;
+    }
+
+    private static @Nullable String replyTo(Properties properties, @Nullable String replyQueue) {
+        if (!Consumers.DIRECT_REPLY_TO.equals(properties.replyTo())) return properties.replyTo();
+        if (replyQueue != null) return replyQueue;
+        throw PRECONDITION_FAILED.because("consume from " + Consumers.DIRECT_REPLY_TO + " on this channel first");
+    }
+
+    /** A full queue drops a message without confirms, as in RabbitMQ. No other failure goes unreported. */
+    private void throwIfReportable(BrokerFailure failure) {
+        boolean isNack = channel.state().mode() == ChannelState.Mode.CONFIRM
+                && (failure.kind() == BrokerFailure.Kind.UNAVAILABLE || failure.kind() == BrokerFailure.Kind.INTERNAL);
+        if (!isNack && failure.kind() != BrokerFailure.Kind.FULL) throw Failures.of(failure);
+    }
+
+    /** Sends the returns and confirms of the publishes that are complete, in their order. */
+    void report() {
+        for (InFlight first = inFlight.peek(); first != null; first = inFlight.peek()) {
+            if (!first.result().isDone()) {
+                if (!awaitsFirst) channel.wakeAfter(first.result());
+                awaitsFirst = true;
+                break;
+            }
+            inFlight.remove();
+            awaitsFirst = false;
+            session.window().finished(first.heapBytes());
+            if (!hasRefused) report(first);
+        }
+        for (Confirms.Confirm confirm : confirms.takeUnsent())
+            channel.send(
+                    confirm.isStored() ? MethodId.BASIC_ACK : MethodId.BASIC_NACK,
+                    fields -> fields.longLong(confirm.tag()).bit(confirm.multiple()));
+    }
+
+    private void report(InFlight publish) {
+        Throwable failure = Failures.causeOf(publish.result());
+        try {
+            if (failure == null)
+                returnIfUnroutable(publish.mandatory(), publish.result().join());
+            else throwIfReportable(BrokerFailure.of(failure));
+            if (channel.state().mode() == ChannelState.Mode.CONFIRM) confirms.add(failure == null);
+        } catch (AmqpException refused) {
+            hasRefused = true;
+            channel.fail().accept(refused, MethodId.BASIC_PUBLISH);
+        }
+    }
+
+    private void returnIfUnroutable(@Nullable Command mandatory, Routed routed) {
+        if (mandatory == null || routed != Routed.UNROUTABLE) return;
+        Method.Publish request = (Method.Publish) mandatory.method();
+        session.output()
+                .write(
+                        channel.number(),
+                        MethodId.BASIC_RETURN,
+                        fields -> fields.shortInt(ReplyCode.NO_ROUTE.number())
+                                .shortString(ReplyCode.NO_ROUTE.name())
+                                .shortString(request.exchange())
+                                .shortString(request.routingKey()),
+                        mandatory.content());
+    }
+
+    Transaction transaction() {
+        if (transaction == null) transaction = session.host().transaction();
+        return transaction;
+    }
+
+    /** Completes on the event loop, after the returns. */
+    CompletionStage<?> commit() {
+        return channel.then(transaction().commit(), results -> {
+            for (int index = 0; index < results.size(); index++)
+                returnIfUnroutable(uncommitted.get(index), results.get(index));
+            forgetUncommitted();
+        });
+    }
+
+    void rollback() {
+        if (transaction != null) transaction.rollback();
+        forgetUncommitted();
+    }
+
+    private void forgetUncommitted() {
+        uncommitted = new ArrayList<>(0);
+        uncommittedBytes = 0;
+    }
+
+    boolean isIdle() {
+        return inFlight.isEmpty();
+    }
+
+    /** Without the publishes in flight, which the window counts. */
+    long heapBytes() {
+        return uncommittedBytes;
+    }
+}
