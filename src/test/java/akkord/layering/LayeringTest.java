@@ -38,6 +38,7 @@ class LayeringTest {
         "akkord.actors.schema.core..",
         "akkord.actors.share.core..",
         "akkord.actors.queue.core..",
+        "akkord.actors.exchange.core..",
         "akkord.protocol.queue.consumer..",
         "akkord.protocol.offsets..",
         "akkord.actors.transaction.core..",
@@ -292,7 +293,7 @@ class LayeringTest {
                 .check(OURS);
     }
 
-    /** {@code Subscribers} of the controller says why. These two watch what they have spawned. */
+    /** {@code Subscribers} of the controller says why. These watch what they have spawned. */
     @Test
     void nobodyWatchesAnActorOfAnotherNode() {
         noClasses()
@@ -300,6 +301,8 @@ class LayeringTest {
                 .doNotHaveFullyQualifiedName("akkord.sharding.controller.ControllerHost")
                 .and()
                 .doNotHaveFullyQualifiedName("akkord.sharding.schema.RegistryHost")
+                .and()
+                .doNotHaveFullyQualifiedName("akkord.sharding.exchange.TopologyHost")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "an actor watches another",

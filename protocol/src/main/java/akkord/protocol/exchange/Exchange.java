@@ -1,6 +1,7 @@
 package akkord.protocol.exchange;
 
 import akkord.protocol.queue.field.FieldTable;
+import java.util.Optional;
 
 /**
  * An exchange of a virtual host.
@@ -20,8 +21,16 @@ public record Exchange(
     /** The predeclared topic exchange, which also serves JMS topics and STOMP's {@code /topic/}. */
     public static final String AMQ_TOPIC = "amq.topic";
 
+    public static final String AMQ_DIRECT = "amq.direct";
+
     /** The argument that names the exchange for messages that match no binding. */
     public static final String ALTERNATE = "alternate-exchange";
+
+    public Optional<String> alternate() {
+        return !arguments.isEmpty() && arguments.values().get(ALTERNATE) instanceof String name
+                ? Optional.of(name)
+                : Optional.empty();
+    }
 
     public static Exchange durable(String name, ExchangeType type) {
         return new Exchange(name, type, true, false, false, FieldTable.EMPTY);

@@ -1,5 +1,5 @@
 /**
- * Virtual hosts, exchanges and bindings as values, the rules that route a message through them, and the messages of the actor that
+ * Virtual hosts, exchanges and bindings as values, the rules for changing them, and the messages of the actor that
  * stores them. May use {@code queue}. It has no I/O and no clock.
  */
 @NullMarked

@@ -23,6 +23,7 @@ public enum Feature {
     QUEUES(4, "durable queues"),
     ROUTING_RULES(4, "routing rules of topics"),
     TEMPORARY_QUEUES(4, "temporary queues"),
+    EXCHANGES(4, "virtual hosts, exchanges and bindings"),
     SHARE_DELAYS(4, "delayed records and retry pauses in share groups"),
     SCHEMA_REGISTRY(4, "the schema registry, and ACLs of subjects"),
     TIERED_STORAGE(4, "tiered storage"),

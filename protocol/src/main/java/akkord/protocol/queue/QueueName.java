@@ -15,6 +15,16 @@ public final class QueueName {
 
     public static final int BYTES_MAX = 255;
 
+    /** The virtual host whose queues are stored under their own names. */
+    public static final String DEFAULT_HOST = "/";
+
+    private static final int HOST_BYTES_MAX = 100;
+
+    /** A queue of another virtual host is stored as {@code vhost:HOST:NAME}. */
+    private static final String HOST_PREFIX = "vhost:";
+
+    private static final char HOST_END = ':';
+
     private static final int PREFIX_CHARS_MAX = 200;
     private static final int HASH_BYTES = 12;
 
@@ -24,11 +34,42 @@ public final class QueueName {
     public static Optional<Refusal> refusal(String name) {
         if (!UTF_8.newEncoder().canEncode(name))
             return Optional.of(new Refusal(ErrorCode.INVALID_TOPIC_EXCEPTION, "a queue name must be valid Unicode"));
-        int bytes = name.getBytes(UTF_8).length;
+        int bytes = local(name).getBytes(UTF_8).length;
         if (bytes > 0 && bytes <= BYTES_MAX) return Optional.empty();
         return Optional.of(new Refusal(
                 ErrorCode.INVALID_TOPIC_EXCEPTION,
                 "a queue name has 1 to " + BYTES_MAX + " bytes of UTF-8, this one has " + bytes));
+    }
+
+    /** Why {@code host} is no name of a virtual host: INVALID_TOPIC_EXCEPTION. */
+    public static Optional<Refusal> hostRefusal(String host) {
+        int bytes = host.getBytes(UTF_8).length;
+        if (bytes > 0 && bytes <= HOST_BYTES_MAX && host.indexOf(HOST_END) < 0) return Optional.empty();
+        return Optional.of(new Refusal(
+                ErrorCode.INVALID_TOPIC_EXCEPTION,
+                "a virtual host's name has 1 to " + HOST_BYTES_MAX + " bytes of UTF-8, and no colon"));
+    }
+
+    /** The cluster's name for a queue or exchange of a virtual host. */
+    public static String in(String host, String name) {
+        return host.equals(DEFAULT_HOST) ? name : HOST_PREFIX + host + HOST_END + name;
+    }
+
+    /** Whether the name is a result of {@link #in} for another virtual host than the default one. */
+    public static boolean hasHost(String name) {
+        return !host(name).equals(DEFAULT_HOST);
+    }
+
+    /** The virtual host in a result of {@link #in}. */
+    public static String host(String name) {
+        int end = name.startsWith(HOST_PREFIX) ? name.indexOf(HOST_END, HOST_PREFIX.length()) : -1;
+        String host = end < 0 ? DEFAULT_HOST : name.substring(HOST_PREFIX.length(), end);
+        return end < 0 || hostRefusal(host).isPresent() ? DEFAULT_HOST : host;
+    }
+
+    /** The name within the virtual host in a result of {@link #in}. */
+    public static String local(String name) {
+        return hasHost(name) ? name.substring(name.indexOf(HOST_END, HOST_PREFIX.length()) + 1) : name;
     }
 
     /**

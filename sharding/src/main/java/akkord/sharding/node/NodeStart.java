@@ -42,6 +42,7 @@ import akkord.sharding.balance.BalancerHost;
 import akkord.sharding.data.DataFolders;
 import akkord.sharding.data.RememberedNodes;
 import akkord.sharding.event.ClusterLog;
+import akkord.sharding.exchange.TopologyLink;
 import akkord.sharding.live.LiveQuerySharding;
 import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
@@ -182,6 +183,7 @@ final class NodeStart {
             ControlPlane control,
             GroupPlane groups,
             QueuePlane queues,
+            TopologyLink exchanges,
             RegistryLink schemas,
             TransactionPlane transactions) {}
 
@@ -318,6 +320,7 @@ final class NodeStart {
                 control,
                 groups,
                 queues,
+                new TopologyLink(actors, settings.nodeId(), cache, new JournalPeers(actors)::addressOf),
                 new RegistryLink(
                         actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
                 transactions);
@@ -366,6 +369,7 @@ final class NodeStart {
                 planes.groups().access(),
                 planes.groups().shares(),
                 planes.queues().access(),
+                planes.exchanges(),
                 planes.transactions().access(),
                 planes.events(),
                 live,

@@ -1,5 +1,6 @@
 package akkord.protocol.queue.field;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public record FieldTable(String json) {
         return json.isEmpty() ? EMPTY : of(new FieldTable(json).values());
     }
 
+    @JsonIgnore
     public boolean isEmpty() {
         return json.equals(EMPTY.json);
     }

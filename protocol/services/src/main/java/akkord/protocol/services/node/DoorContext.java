@@ -6,6 +6,7 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.exchange.TopologyAccess;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.StopRisk;
@@ -40,6 +41,7 @@ public record DoorContext(
         GroupAccess groups,
         ShareAccess shares,
         KeeperAccess queues,
+        TopologyAccess exchanges,
         TransactionAccess transactions,
         ClusterEvents events,
         LiveSettings settings,
@@ -71,6 +73,7 @@ public record DoorContext(
                 groups,
                 shares,
                 KeeperAccess.NONE,
+                TopologyAccess.NONE,
                 transactions,
                 events,
                 settings,
